@@ -112,7 +112,8 @@ public final class Door implements AutoCloseable {
         this.calls = calls;
         this.tls = PeerTls.server(trust.mutual(Role.ALL));
         boolean epoll = Epoll.isAvailable();
-        IoHandlerFactory handlers = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+        IoHandlerFactory handlers =
+                epoll ? LastingRegistrations.of(EpollIoHandler.newFactory()) : NioIoHandler.newFactory();
         this.group = new MultiThreadIoEventLoopGroup(
                 Runtime.getRuntime().availableProcessors(), new DefaultThreadFactory("door"), handlers);
         ServerBootstrap bootstrap = new ServerBootstrap()

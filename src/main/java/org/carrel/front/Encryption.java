@@ -3,6 +3,7 @@ package org.carrel.front;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,8 +61,9 @@ final class Encryption {
     }
 
     private InUse make(Source of) throws IOException {
-        SslContextBuilder builder =
-                SslContextBuilder.forServer(of.pair.key(), of.pair.chain()).protocols("TLSv1.3", "TLSv1.2");
+        SslContextBuilder builder = SslContextBuilder.forServer(of.pair.key(), of.pair.chain())
+                .sslProvider(SslProvider.JDK)
+                .protocols("TLSv1.3", "TLSv1.2");
         if (clients.isPresent())
             builder.trustManager(ServerKey.certificates(clients.get()).toArray(X509Certificate[]::new))
                     .clientAuth(ClientAuth.OPTIONAL);

@@ -38,10 +38,12 @@ import org.carrel.domain.app.Service;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.user.Principal;
 import org.carrel.door.ConnectionLimiters;
+import org.carrel.door.LastingRegistrations;
 import org.carrel.door.Reach;
 import org.carrel.door.Tunnels;
 import org.carrel.port.Admission;
 import org.carrel.port.AppCatalog;
+import org.carrel.port.Cadence;
 import org.carrel.port.ClientLogins;
 import org.carrel.port.Connections;
 import org.carrel.port.Connections.AtFront;
@@ -181,9 +183,10 @@ public final class Fronts implements Tunnels, AutoCloseable {
     }
 
     private void follow() {
+        Cadence cadence = new Cadence();
         try {
             while (true) {
-                Thread.sleep(LOOK_EVERY);
+                cadence.sleep(LOOK_EVERY);
                 try {
                     look();
                 } catch (RuntimeException broken) {
@@ -284,7 +287,7 @@ public final class Fronts implements Tunnels, AutoCloseable {
         EventLoopGroup group = new MultiThreadIoEventLoopGroup(
                 Runtime.getRuntime().availableProcessors(),
                 new DefaultThreadFactory("front"),
-                epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+                epoll ? LastingRegistrations.of(EpollIoHandler.newFactory()) : NioIoHandler.newFactory());
         Loops started = new Loops(group, epoll);
         loops = Optional.of(started);
         group.next().scheduleAtFixedRate(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);

@@ -71,8 +71,8 @@ final class Answers {
     static void reply(Client client, RawRequest request, Answer.Whole answer) {
         client.answerBegins(answer.status());
         boolean close = client.isLastRequest() || !client.isBodyRead();
-        client.write(whole(client.loop(), client.channel().alloc(), answer, request.isMethod("HEAD"), close));
-        client.channel().flush();
+        client.write(whole(client.loop(), client.alloc(), answer, request.isMethod("HEAD"), close));
+        client.flush();
         client.answered(true);
     }
 

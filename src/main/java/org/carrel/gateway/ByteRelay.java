@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// What all relays do: whoever is slow to take bytes stops the reading at the other side, and the end of one connection
 /// is the other's.
 abstract class ByteRelay implements Relay {
-    final Client connection;
+    final SwitchingClient connection;
     final Channel client;
     final Channel upstream;
     final HeldLease held;
@@ -19,7 +19,7 @@ abstract class ByteRelay implements Relay {
     private final UpstreamConnection upstreamConnection;
     boolean over;
 
-    ByteRelay(Client connection, UpstreamConnection upstream, HeldLease held) {
+    ByteRelay(SwitchingClient connection, UpstreamConnection upstream, HeldLease held) {
         this.connection = connection;
         this.upstreamConnection = upstream;
         this.client = connection.channel();
@@ -47,7 +47,7 @@ abstract class ByteRelay implements Relay {
 
     @Override
     public final void upstreamReadComplete() {
-        connection.loop().lateFlushes.add(client);
+        connection.flushLate();
     }
 
     @Override

@@ -1,19 +1,16 @@
 package org.carrel.gateway;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.handler.codec.DecoderException;
-import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.channels.NotYetConnectedException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import javax.net.ssl.SSLException;
 import org.carrel.gateway.GatewayMetrics.Refusal;
 import org.carrel.gateway.http1.BadMessageException;
 import org.carrel.gateway.http1.RawRequest;
@@ -21,8 +18,6 @@ import org.carrel.gateway.restart.Message.Kept;
 import org.carrel.gateway.tls.ListenerTls;
 import org.carrel.port.Identities.Identity.Known;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// One client's connection: takes its requests, one after the other, and gives each to an exchange.
 ///
@@ -32,9 +27,8 @@ import org.slf4j.LoggerFactory;
 ///                       +--answered early, refused, last request--> LINGER (closed when the client took it all)
 /// ```
 /// Pipelined requests wait unread while one is answered. The end of a client's input means that it has gone: browsers
-/// never half-close.
-final class ClientConnection extends ChannelInboundHandlerAdapter implements Client, ClientConnections.Member {
-    private static final Logger log = LoggerFactory.getLogger(ClientConnection.class);
+/// never half-close. A client that agreed on HTTP/2 is given to a `MultiplexedConnection` with its first bytes.
+final class ClientConnection extends ChannelInboundHandlerAdapter implements SwitchingClient, ClientConnections.Member {
     private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private enum Stage {
@@ -92,6 +86,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     }
 
     @Override
+    public boolean isMultiplexed() {
+        return false;
+    }
+
+    @Override
     public int place() {
         return place;
     }
@@ -110,6 +109,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf in = (ByteBuf) message;
+        if (requests == 0 && ListenerTls.isHttp2(channel)) {
+            worker.clients.leave(this);
+            identity.firstBytesCame();
+            MultiplexedConnection.replace(context, worker, identity, in);
+            return;
+        }
         loop.parts.metrics.bytes(in.readableBytes(), 0);
         // a head that drips in has one limit for all of it
         if (stage != Stage.HEAD || reader.isEmpty()) since = loop.now;
@@ -255,6 +260,41 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     }
 
     @Override
+    public ByteBufAllocator alloc() {
+        return channel.alloc();
+    }
+
+    @Override
+    public void flush() {
+        channel.flush();
+    }
+
+    @Override
+    public void flushLate() {
+        loop.lateFlushes.add(channel);
+        loop.coalescing.served(channel.hashCode());
+    }
+
+    @Override
+    public long splice(Channel from, long most) {
+        if (ListenerTls.isOn(channel)) return 0;
+        channel.flush();
+        long moved = loop.splice.move(from, channel, most);
+        loop.parts.metrics.bytes(0, moved);
+        return moved;
+    }
+
+    @Override
+    public boolean isWritable() {
+        return channel.isWritable();
+    }
+
+    @Override
+    public void cutOff() {
+        channel.close();
+    }
+
+    @Override
     public void close() {
         channel.close();
     }
@@ -309,12 +349,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     }
 
     private void refuse(BadMessageException refused) {
-        loop.parts.metrics.refused(Refusal.of(refused.status()));
-        log.info(
-                "request refused status={} why=\"{}\" from={}",
-                refused.status(),
-                refused.why(),
-                identity.peer.getHostAddress());
+        ClientFaults.refused(loop, identity.peer, refused.status(), refused.why());
         fail(refused.status(), refused.why());
     }
 
@@ -380,7 +415,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
                 if (relay != null) relay.tick(now);
             }
             case LINGER -> {
-                if (silent > LINGER_NANOS && channel.isWritable()) channel.close();
+                if (silent > LINGER_NANOS && !stall.isWaiting()) channel.close();
             }
         }
     }
@@ -478,18 +513,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (cause instanceof DecoderException undecoded && undecoded.getCause() instanceof SSLException) {
-            loop.parts.metrics.refused(Refusal.TLS);
-            log.debug(
-                    "handshake failed from={} why=\"{}\"",
-                    identity.peer.getHostAddress(),
-                    undecoded.getCause().getMessage());
-            context.close();
-            return;
-        }
-        // a reset between two looks at a socket shows as "not connected"
-        if (!(cause instanceof IOException || cause instanceof NotYetConnectedException))
-            log.error("a client's connection broke from={}", identity.peer.getHostAddress(), cause);
+        ClientFaults.broke(loop, identity.peer, cause);
         context.close();
     }
 }

@@ -28,10 +28,21 @@ final class ClientConnections {
     }
 
     private final List<Member> members = new ArrayList<>();
+    private final Runnable firstJoined;
+
+    /// @param firstJoined told when there is one again, after there was none
+    ClientConnections(Runnable firstJoined) {
+        this.firstJoined = firstJoined;
+    }
+
+    boolean isEmpty() {
+        return members.isEmpty();
+    }
 
     void join(Member connection) {
         connection.putAt(members.size());
         members.add(connection);
+        if (members.size() == 1) firstJoined.run();
     }
 
     void leave(Member connection) {

@@ -4,7 +4,7 @@ import io.netty.channel.Channel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.route.Origin;
 import org.carrel.gateway.http1.BadMessageException;
@@ -13,14 +13,13 @@ import org.carrel.gateway.http1.RawRequest;
 import org.carrel.gateway.http1.ReceivedHead;
 import org.carrel.gateway.tls.ListenerTls;
 import org.carrel.http.RequestId;
+import org.carrel.port.Identities;
 import org.carrel.port.Identities.Identity;
 import org.carrel.port.Identities.Identity.Known;
 import org.jspecify.annotations.Nullable;
 
 /// Who asks on one connection: the browser's address and scheme, also behind proxies whose word counts, and the user.
 final class ClientIdentity {
-    private static final long LIFE_NANOS = TimeUnit.SECONDS.toNanos(3);
-    private static final byte[] NO_PROOF = new byte[0];
     private static final RequestId UNNUMBERED = new RequestId("-");
 
     final Channel channel;
@@ -29,13 +28,8 @@ final class ClientIdentity {
     /// who is there whatever a request says, on the node's own socket
     private final @Nullable Known local;
     private final boolean isProxy;
+    private final RecentProofs recent = new RecentProofs();
     private boolean encrypted;
-    /// what was found for these very bytes of `Cookie` and `Authorization`, lately
-    private @Nullable Identity proven;
-    private byte[] proof = NO_PROOF;
-    private Origin origin = Origin.PORTAL;
-    private long since;
-    private long version;
 
     ClientIdentity(Loop loop, Channel channel, InetAddress peer, @Nullable Known local) {
         this.loop = loop;
@@ -94,21 +88,15 @@ final class ClientIdentity {
         return isProxy ? Forwarded.client(request.fields(), peer, loop.parts::isTrusted) : peer;
     }
 
-    /// Kept while nothing is revoked, so that the same cookie isn't checked for every picture of a page; for 3 s at
-    /// most, since proofs also end with time.
     Identity identify(RawRequest request, Origin addressed) {
         if (local != null) return local;
-        long current = loop.parts.identities.version();
-        boolean lately = version == current && loop.now - since <= LIFE_NANOS && origin.equals(addressed);
+        Identities identities = loop.parts.identities;
         // a proxy sends many people's requests on one connection, and says with each whose it is
-        boolean alone = loop.parts.identities.proxyHeaders().isEmpty();
-        if (proven != null && alone && lately && request.hasProof(proof)) return proven;
-        Identity found = loop.parts.identities.identify(head(request, UNNUMBERED), addressed);
-        proven = found;
-        proof = request.proof();
-        origin = addressed;
-        since = loop.now;
-        version = current;
+        if (!identities.proxyHeaders().isEmpty()) return identities.identify(head(request), addressed);
+        Optional<Identity> known = recent.find(request, addressed, identities.version(), loop.now);
+        if (known.isPresent()) return known.get();
+        Identity found = identities.identify(head(request), addressed);
+        recent.remember(request, addressed, found);
         return found;
     }
 

@@ -120,33 +120,33 @@ final class EventStream {
         if (exchange.isOver()) return;
         client.answerBegins(200);
         boolean close = !chunked || client.isLastRequest();
-        client.write(Answers.stream(client.loop(), client.channel().alloc(), chunked, close));
-        client.channel().flush();
+        client.write(Answers.stream(client.loop(), client.alloc(), chunked, close));
+        client.flush();
     }
 
     private void write(byte[] bytes) {
         if (exchange.isOver()) return;
-        ByteBuf out = client.channel().alloc().directBuffer(bytes.length + 16);
+        ByteBuf out = client.alloc().directBuffer(bytes.length + 16);
         if (chunked) out.writeBytes((Integer.toHexString(bytes.length) + "\r\n").getBytes(UTF_8));
         out.writeBytes(bytes);
         if (chunked) out.writeByte('\r').writeByte('\n');
         client.write(out);
-        client.channel().flush();
+        client.flush();
         clientWritable();
     }
 
     private void end(boolean headOnly) {
         if (exchange.isOver()) return;
         if (chunked && !headOnly) {
-            client.write(client.channel().alloc().directBuffer(8).writeBytes("0\r\n\r\n".getBytes(UTF_8)));
+            client.write(client.alloc().directBuffer(8).writeBytes("0\r\n\r\n".getBytes(UTF_8)));
         }
-        client.channel().flush();
+        client.flush();
         exchange.ended(chunked);
     }
 
     /// Called on the loop.
     void clientWritable() {
-        mark(!client.channel().isWritable(), false);
+        mark(!client.isWritable(), false);
     }
 
     /// Whoever asked may not be told any more.

@@ -7,6 +7,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.unix.UnixChannel;
 import io.netty.util.ResourceLeakDetector;
@@ -33,6 +34,7 @@ import org.carrel.gateway.restart.Sockets;
 import org.carrel.port.Admission;
 import org.carrel.port.Identities;
 import org.carrel.port.Pages;
+import org.carrel.port.PathModeRule;
 import org.carrel.port.Views;
 import org.carrel.trust.Trust;
 import org.slf4j.Logger;
@@ -105,11 +107,14 @@ public final class Gateway implements Departure.Leaving, AutoCloseable {
             ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
         Transport transport = Transport.best(settings.nativeEpoll());
         GatewayParts parts = new GatewayParts(settings, addresses, identities, views, admission, trust, pages, metrics);
-        MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(
-                settings.eventLoops(), new DefaultThreadFactory("gateway"), transport.handlers());
         Map<EventExecutor, Worker> workers = new IdentityHashMap<>();
-        for (EventExecutor executor : group)
-            workers.put(executor, new Worker(new Loop((EventLoop) executor, parts, transport)));
+        IoHandlerFactory handlers = executor -> {
+            Loop loop = new Loop((EventLoop) executor, parts, transport);
+            workers.put(loop.executor, new Worker(loop));
+            return transport.handlers(loop.coalescing).newHandler(executor);
+        };
+        MultiThreadIoEventLoopGroup group =
+                new MultiThreadIoEventLoopGroup(settings.eventLoops(), new DefaultThreadFactory("gateway"), handlers);
         Gateway gateway = new Gateway(parts, group, workers);
         List<Listening> unused = new ArrayList<>(listening);
         try {
@@ -143,6 +148,7 @@ public final class Gateway implements Departure.Leaving, AutoCloseable {
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, Transport.WATER_MARK)
+                .childOption(ChannelOption.RECVBUF_ALLOCATOR, Transport.READS)
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
@@ -186,6 +192,11 @@ public final class Gateway implements Departure.Leaving, AutoCloseable {
     /// Clients may enter fronts by this listener too.
     public void leadTo(Tunnels tunnels) {
         parts.tunnels = tunnels;
+    }
+
+    /// Before `accept`.
+    public void keep(PathModeRule rule) {
+        parts.pathMode = rule;
     }
 
     public void accept() {

@@ -6,9 +6,7 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetAddress;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.carrel.domain.machine.AddressRange;
 import org.carrel.domain.route.Addresses;
@@ -18,6 +16,7 @@ import org.carrel.gateway.tls.ListenerTls;
 import org.carrel.port.Admission;
 import org.carrel.port.Identities;
 import org.carrel.port.Pages;
+import org.carrel.port.PathModeRule;
 import org.carrel.port.Views;
 import org.carrel.trust.Trust;
 
@@ -35,10 +34,12 @@ final class GatewayParts {
     final GatewayMetrics metrics;
     final Semaphore pageSlots;
     final Semaphore eventSlots;
-    private final AtomicInteger connections = new AtomicInteger();
-    private final ConcurrentHashMap<InetAddress, Integer> byAddress = new ConcurrentHashMap<>();
+    /// for the streams of HTTP/2 beside the first of their connection
+    final Places streamPlaces;
+    private final Places connections;
     /// where other nodes enter by the public listener
     volatile Optional<WebDoor> webDoor = Optional.empty();
+    volatile PathModeRule pathMode = PathModeRule.ALL;
     /// where clients enter fronts by it
     volatile Tunnels tunnels = Tunnels.NOWHERE;
 
@@ -68,23 +69,17 @@ final class GatewayParts {
         this.metrics = metrics;
         this.pageSlots = new Semaphore(limits.counts().pagesAtOnce());
         this.eventSlots = new Semaphore(limits.counts().eventStreams());
+        this.streamPlaces = new Places(limits.counts(), this::isTrusted);
+        this.connections = new Places(limits.counts(), this::isTrusted);
     }
 
     /// Takes a place for one more connection, to be given back by `leave`.
     boolean enter(InetAddress from) {
-        if (connections.incrementAndGet() > limits.counts().connections()) {
-            connections.decrementAndGet();
-            return false;
-        }
-        int ofAddress = byAddress.merge(from, 1, Integer::sum);
-        boolean room = ofAddress <= limits.counts().connectionsPerAddress() || isTrusted(from);
-        if (!room) leave(from);
-        return room;
+        return connections.enter(from);
     }
 
     void leave(InetAddress from) {
-        connections.decrementAndGet();
-        byAddress.computeIfPresent(from, (address, count) -> count > 1 ? count - 1 : null);
+        connections.leave(from, 1);
     }
 
     boolean isTrusted(InetAddress peer) {
@@ -100,7 +95,7 @@ final class GatewayParts {
     }
 
     int connections() {
-        return connections.get();
+        return connections.taken();
     }
 
     boolean isDraining() {

@@ -20,9 +20,12 @@ final class HeldLease implements UpstreamConnection.Owner {
     final Open open;
     /// who alone may listen at its endpoint; empty for a port
     final Optional<SocketOwner> socketOwner;
+    final UpstreamLine line;
     private final Limits limits;
     private final Deque<UpstreamConnection> idle = new ArrayDeque<>();
     private int connections;
+    /// of these, not open yet
+    private int dialling;
     private int uses;
     private long lastUse;
     /// as `System.nanoTime`; what is injected is too old for new requests from then on
@@ -30,11 +33,12 @@ final class HeldLease implements UpstreamConnection.Owner {
     private boolean over;
     private @Nullable Rewriting rewriting;
 
-    HeldLease(LeaseKey key, Open open, Optional<SocketOwner> socketOwner, Limits limits, long now) {
+    HeldLease(LeaseKey key, Open open, Optional<SocketOwner> socketOwner, Loop loop, long now) {
         this.key = key;
         this.open = open;
         this.socketOwner = socketOwner;
-        this.limits = limits;
+        this.limits = loop.parts.limits;
+        this.line = new UpstreamLine(loop);
         this.lastUse = now;
         this.staleAt = open.fresh()
                 .map(fresh -> OptionalLong.of(now + fresh.toNanos()))
@@ -42,11 +46,11 @@ final class HeldLease implements UpstreamConnection.Owner {
     }
 
     boolean isStillAllowed() {
-        return !over && !isStale(System.nanoTime()) && open.lease().stillAllowed();
+        return !over && !isStale() && open.lease().stillAllowed();
     }
 
-    private boolean isStale(long now) {
-        return staleAt.isPresent() && now - staleAt.getAsLong() >= 0;
+    private boolean isStale() {
+        return staleAt.isPresent() && System.nanoTime() - staleAt.getAsLong() >= 0;
     }
 
     /// Whoever it was given to hasn't signed out, nor lost the token or the account.
@@ -79,6 +83,21 @@ final class HeldLease implements UpstreamConnection.Owner {
 
     void connecting() {
         connections++;
+        dialling++;
+    }
+
+    void connected() {
+        dialling--;
+    }
+
+    /// The workload is there, whether or not it takes another connection just now.
+    boolean isConnected() {
+        return connections > dialling;
+    }
+
+    /// For a request that can't use an idle connection.
+    void makeRoom() {
+        if (!hasRoom() && !idle.isEmpty()) idle.pollFirst().close();
     }
 
     @Override
@@ -90,9 +109,11 @@ final class HeldLease implements UpstreamConnection.Owner {
     public void disconnected(UpstreamConnection gone) {
         connections--;
         idle.remove(gone);
+        line.wakeSoon();
     }
 
     void connectFailed() {
+        dialling--;
         connections--;
     }
 

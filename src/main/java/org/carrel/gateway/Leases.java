@@ -8,11 +8,11 @@ import org.carrel.port.SocketOwner;
 
 /// The leases one event loop holds.
 final class Leases {
-    private final Limits limits;
+    private final Loop loop;
     private final Map<LeaseKey, HeldLease> held = new HashMap<>();
 
-    Leases(Limits limits) {
-        this.limits = limits;
+    Leases(Loop loop) {
+        this.loop = loop;
     }
 
     /// @return one that still holds
@@ -31,7 +31,7 @@ final class Leases {
             open.lease().close();
             return other.get();
         }
-        HeldLease lease = new HeldLease(key, open, socketOwner, limits, now);
+        HeldLease lease = new HeldLease(key, open, socketOwner, loop, now);
         held.put(key, lease);
         return lease;
     }

@@ -10,7 +10,7 @@ public record Limits(Sizes sizes, Counts counts, Silences silences) {
 
     /// @param headBytes     of a request or an answer head, 1 KiB to 1 MiB; over it 431
     /// @param headFields    of a request or an answer head, 10 to 10,000; over it 431
-    /// @param pageBodyBytes of a request that a page or the API reads, over it 413
+    /// @param pageBodyBytes of a request that a page or the API reads, uploads aside; over it 413
     /// @param frameBytes    payload of one WebSocket frame, over it close 1009; frames are never held
     public record Sizes(int headBytes, int headFields, long pageBodyBytes, long frameBytes) {
         public static final Sizes DEFAULT = new Sizes(32 * 1024, 100, 1024 * 1024, 64L * 1024 * 1024);
@@ -23,6 +23,7 @@ public record Limits(Sizes sizes, Counts counts, Silences silences) {
         }
     }
 
+    /// Streams of HTTP/2 are held to these too, and mostly wait instead: see `StreamGate` and `UpstreamLine`.
     /// @param connections            of clients, all together; over it 503
     /// @param connectionsPerAddress  of clients; over it 503
     /// @param requestsPerConnection  after which it is closed politely

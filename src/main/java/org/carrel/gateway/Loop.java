@@ -22,6 +22,8 @@ final class Loop {
     final RawResponse response;
     final Bytes out = new Bytes(4096);
     final LateFlushes lateFlushes;
+    final Coalescing coalescing = new Coalescing();
+    final SplicePipe splice = new SplicePipe();
     private final String idStart = HexFormat.of().formatHex(randomBytes());
     private final Optional<RemoteConnections> far;
     private RawRequest request;
@@ -29,6 +31,8 @@ final class Loop {
     private long ids;
     /// nanoseconds, as of the last tick; good enough for limits on silence
     long now = System.nanoTime();
+    /// of all its streams that wait for a place
+    int waitingHeadBytes;
 
     Loop(EventLoop executor, GatewayParts parts, Transport transport) {
         this.executor = executor;
@@ -47,6 +51,7 @@ final class Loop {
 
     void end() {
         far.ifPresent(RemoteConnections::close);
+        splice.close();
     }
 
     /// Where heads of requests are parsed, one after the other.

@@ -7,13 +7,14 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import org.carrel.http.BodyTooLarge;
 
 /// The body of a request that a page reads: an event loop puts bytes in, a virtual thread takes them out. Holds about
 /// 64 KiB; beyond that the client isn't read.
 final class PageBody extends InputStream {
     private static final int FULL = 64 * 1024;
 
-    private final long limit;
+    private final long announced;
     private final long patienceNanos;
     private final Runnable drained;
     private final ReentrantLock lock = new ReentrantLock();
@@ -21,15 +22,23 @@ final class PageBody extends InputStream {
     private final Deque<byte[]> parts = new ArrayDeque<>();
     private int held;
     private int offset;
+    private long limit;
     private long taken;
     private boolean ended;
     private boolean broken;
 
-    /// @param drained called when a full queue has room again
-    PageBody(long limit, long patienceNanos, Runnable drained) {
-        this.limit = limit;
+    /// @param announced its length, where the client said it
+    /// @param drained   called when a full queue has room again
+    PageBody(long announced, long patienceNanos, Runnable drained) {
+        this.announced = announced;
         this.patienceNanos = patienceNanos;
         this.drained = drained;
+    }
+
+    /// Before it is read.
+    void limit(long mostBytes) throws BodyTooLarge {
+        if (announced > mostBytes) throw new BodyTooLarge(mostBytes);
+        change(() -> limit = mostBytes);
     }
 
     /// @return false when there is no room for now
@@ -76,7 +85,7 @@ final class PageBody extends InputStream {
         return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
-    /// @throws TooLarge behind the limit
+    /// @throws BodyTooLarge behind the limit
     /// @throws IOException when the client has gone or is too slow
     @Override
     public int read(byte[] into, int at, int length) throws IOException {
@@ -111,11 +120,11 @@ final class PageBody extends InputStream {
         }
     }
 
-    private int copy(byte[] into, int at, int length) throws TooLarge {
+    private int copy(byte[] into, int at, int length) throws BodyTooLarge {
         byte[] first = parts.getFirst();
         int copied = Math.min(length, first.length - offset);
         taken += copied;
-        if (taken > limit) throw new TooLarge(limit);
+        if (taken > limit) throw new BodyTooLarge(limit);
         System.arraycopy(first, offset, into, at, copied);
         offset += copied;
         held -= copied;
@@ -130,13 +139,6 @@ final class PageBody extends InputStream {
     static final class Unfinished extends IOException {
         Unfinished(String why) {
             super(why);
-        }
-    }
-
-    /// becomes a 413
-    static final class TooLarge extends IOException {
-        TooLarge(long limit) {
-            super("a body of more than " + limit + " bytes");
         }
     }
 }

@@ -7,6 +7,7 @@ import org.carrel.gateway.GatewayMetrics.Refusal;
 import org.carrel.gateway.http1.RawRequest;
 import org.carrel.gateway.http1.ReceivedHead;
 import org.carrel.http.Answer;
+import org.carrel.http.BodyTooLarge;
 import org.carrel.http.Feed;
 import org.carrel.http.Handler;
 import org.carrel.port.Identities.Identity;
@@ -39,7 +40,7 @@ final class PageExchange implements Exchange, EventStream.Asked {
         this.http11 = request.isHttp11();
         this.waitsForContinue = new AtomicBoolean(request.expectsContinue() && request.hasBody());
         this.body = new PageBody(
-                parts.limits.sizes().pageBodyBytes(),
+                request.contentLength(),
                 parts.limits.silences().body().toNanos(),
                 () -> client.loop().run(client::resume));
         if (!request.hasBody()) body.end();
@@ -47,11 +48,6 @@ final class PageExchange implements Exchange, EventStream.Asked {
 
     static void begin(Client client, RawRequest request, Decision.Page page) {
         GatewayParts parts = client.loop().parts;
-        if (request.contentLength() > parts.limits.sizes().pageBodyBytes()) {
-            parts.metrics.refused(Refusal.LIMIT);
-            client.fail(413, "the body is too large for this page");
-            return;
-        }
         if (!parts.pageSlots.tryAcquire()) {
             parts.metrics.refused(Refusal.LIMIT);
             client.fail(503, "too many requests at once; try again in a moment");
@@ -59,7 +55,12 @@ final class PageExchange implements Exchange, EventStream.Asked {
         }
         PageExchange exchange = new PageExchange(client, request, page.head(), page.identity());
         client.begin(exchange);
-        PageRequest asked = new PageRequest(page.head(), page.identity(), exchange.body, exchange::sayContinue);
+        PageRequest asked = new PageRequest(
+                page.head(),
+                page.identity(),
+                exchange.body,
+                parts.limits.sizes().pageBodyBytes(),
+                exchange::sayContinue);
         Thread.ofVirtual().name("page-" + page.head().id()).start(() -> exchange.answer(asked, page.handler()));
     }
 
@@ -67,7 +68,8 @@ final class PageExchange implements Exchange, EventStream.Asked {
         Answer answer;
         try {
             answer = handler.answer(asked);
-        } catch (PageBody.TooLarge tooLarge) {
+        } catch (BodyTooLarge tooLarge) {
+            parts.metrics.refused(Refusal.LIMIT);
             answer = Answer.text(413, "413: " + tooLarge.getMessage() + "\n");
         } catch (PageBody.Unfinished unfinished) {
             answer = Answer.text(408, "408: " + unfinished.getMessage() + "\n");
@@ -107,14 +109,14 @@ final class PageExchange implements Exchange, EventStream.Asked {
         ByteBuf bytes;
         boolean close = client.isLastRequest() || !client.isBodyRead();
         try {
-            bytes = Answers.whole(client.loop(), client.channel().alloc(), answer, isHead, close);
+            bytes = Answers.whole(client.loop(), client.alloc(), answer, isHead, close);
         } catch (IllegalArgumentException unsound) {
             Answer.Whole instead = broke(unsound);
-            bytes = Answers.whole(client.loop(), client.channel().alloc(), instead, isHead, close);
+            bytes = Answers.whole(client.loop(), client.alloc(), instead, isHead, close);
         }
         client.answerBegins(answer.status());
         client.write(bytes);
-        client.channel().flush();
+        client.flush();
         ended(true);
     }
 
@@ -137,8 +139,8 @@ final class PageExchange implements Exchange, EventStream.Asked {
 
     private void writeContinue() {
         if (over || client.isBodyRead()) return;
-        client.write(Answers.goOn(client.channel().alloc()));
-        client.channel().flush();
+        client.write(Answers.goOn(client.alloc()));
+        client.flush();
     }
 
     @Override

@@ -3,13 +3,16 @@ package org.carrel.gateway;
 import java.io.InputStream;
 import java.util.Optional;
 import org.carrel.domain.user.Principal;
+import org.carrel.http.BodyTooLarge;
 import org.carrel.http.Request;
 import org.carrel.http.RequestHead;
 import org.carrel.port.Identities.Identity;
 
 /// What a page sees of a request.
-/// @param opened told when the body is asked for: a client may be waiting for `100 Continue`
-record PageRequest(RequestHead head, Identity identity, PageBody content, Runnable opened) implements Request {
+/// @param usualBytes of a body at most, unless the page says otherwise
+/// @param opened     told when the body is asked for: a client may be waiting for `100 Continue`
+record PageRequest(RequestHead head, Identity identity, PageBody content, long usualBytes, Runnable opened)
+        implements Request {
     @Override
     public Optional<Principal> principal() {
         return identity instanceof Identity.Known known ? Optional.of(known.principal()) : Optional.empty();
@@ -21,7 +24,13 @@ record PageRequest(RequestHead head, Identity identity, PageBody content, Runnab
     }
 
     @Override
-    public InputStream body() {
+    public InputStream body() throws BodyTooLarge {
+        return body(usualBytes);
+    }
+
+    @Override
+    public InputStream body(long mostBytes) throws BodyTooLarge {
+        content.limit(mostBytes);
         opened.run();
         return content;
     }

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// be dead; where it was for a service, also to another copy, and where a session's node is just being started anew,
 /// again when that is back. All others get a fresh connection:
 /// nobody can tell whether a lost request was carried out.
-final class ProxyExchange implements Exchange, UpstreamDialer.Caller, UpstreamConnection.Asker {
+final class ProxyExchange implements Exchange, UpstreamLine.Waiter, UpstreamDialer.Caller, UpstreamConnection.Asker {
     private static final Logger log = LoggerFactory.getLogger(ProxyExchange.class);
     private static final String USER_MEANT = "sec-fetch-user";
     private static final long LONG_LIVED_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -60,6 +60,8 @@ final class ProxyExchange implements Exchange, UpstreamDialer.Caller, UpstreamCo
 
     private @Nullable UpstreamConnection upstream;
     private boolean pooled;
+    private boolean inLine;
+    private boolean dialledInTurn;
     private boolean requestEnded;
     private boolean answerBegun;
     private boolean over;
@@ -99,14 +101,51 @@ final class ProxyExchange implements Exchange, UpstreamDialer.Caller, UpstreamCo
     }
 
     private void begin(RawRequest request) {
+        if ((!client.isMultiplexed() || held.line.isEmpty()) && takeIdle(request)) return;
+        client.keepRequest();
+        if (client.isMultiplexed()) {
+            inLine = true;
+            held.line.join(this);
+        } else dial();
+    }
+
+    private boolean takeIdle(RawRequest request) {
         Optional<UpstreamConnection> kept = asked.repeatable() && asked.http11() ? held.takeIdle() : Optional.empty();
-        if (kept.isPresent()) {
-            pooled = true;
-            send(kept.get(), request);
-        } else {
-            client.keepRequest();
-            dial();
-        }
+        if (kept.isEmpty()) return false;
+        pooled = true;
+        inLine = false;
+        send(kept.get(), request);
+        return true;
+    }
+
+    @Override
+    public boolean sendOnIdle() {
+        return takeIdle(client.request());
+    }
+
+    @Override
+    public boolean findsRoom() {
+        held.makeRoom();
+        return held.hasRoom();
+    }
+
+    @Override
+    public void dialInTurn() {
+        inLine = false;
+        dialledInTurn = true;
+        dial();
+    }
+
+    @Override
+    public boolean waitsForRoom() {
+        if (!client.isMultiplexed()) return false;
+        // a service has other copies to ask
+        long patience = loop.parts.limits.silences().connect().toNanos();
+        if (to.copies().isPresent() && loop.now - begun > patience) return false;
+        inLine = true;
+        dialledInTurn = false;
+        held.line.rejoin(this);
+        return true;
     }
 
     private void dial() {
@@ -185,7 +224,7 @@ final class ProxyExchange implements Exchange, UpstreamDialer.Caller, UpstreamCo
 
     @Override
     public void clientWritable() {
-        if (upstream != null) upstream.keepReading(client.channel().isWritable());
+        if (upstream != null) upstream.keepReading(client.isWritable());
     }
 
     @Override
@@ -222,18 +261,19 @@ final class ProxyExchange implements Exchange, UpstreamDialer.Caller, UpstreamCo
     public boolean switches(RawResponse answer) throws BadMessageException {
         UpstreamConnection connection = upstream;
         if (connection == null || !asked.isUpgrade() || !answer.upgradesTo(asked.upgrade())) return false;
+        if (!(client instanceof SwitchingClient switching)) return false;
         boolean extended = answer.fields().times(KnownField.WEBSOCKET_EXTENSIONS) > 0;
         rewriting.back().writeSwitch(answer, asked.upgrade(), loop.out);
         client.answerBegins(101);
-        client.write(loop.takeOut(client.channel().alloc(), 0));
-        client.channel().flush();
+        client.write(loop.takeOut(client.alloc(), 0));
+        client.flush();
         held.use();
         stop();
         Relay relay = asked.upgrade().equals("websocket")
-                ? new WebSocketRelay(client, connection, held, asked.query(), extended)
-                : new RawRelay(client, connection, held);
+                ? new WebSocketRelay(switching, connection, held, asked.query(), extended)
+                : new RawRelay(switching, connection, held);
         connection.become(relay);
-        client.become(relay);
+        switching.become(relay);
         return true;
     }
 
@@ -250,7 +290,7 @@ final class ProxyExchange implements Exchange, UpstreamDialer.Caller, UpstreamCo
         if (answerBegun) {
             stop();
             log.info("answer cut off session={} request={} why=\"{}\"", held.key.session(), to.id(), how);
-            client.channel().close();
+            client.cutOff();
             return;
         }
         if (pooled && asked.repeatable()) {
@@ -312,6 +352,8 @@ final class ProxyExchange implements Exchange, UpstreamDialer.Caller, UpstreamCo
         if (upstream != null) upstream.end();
         upstream = null;
         if (longLived) lease.connections(-1);
+        if (inLine) held.line.leave(this);
+        held.line.ended(this, dialledInTurn);
         held.endUse(loop.now);
     }
 
@@ -326,7 +368,7 @@ final class ProxyExchange implements Exchange, UpstreamDialer.Caller, UpstreamCo
         Limits.Silences silences = loop.parts.limits.silences();
         if (now - begun > LONG_LIVED_NANOS) livesLong();
         if (upstream != null) upstream.tick(now);
-        boolean waitsForClient = !client.channel().isWritable() || !requestEnded && wantsBody();
+        boolean waitsForClient = !client.isWritable() || !requestEnded && wantsBody();
         if (waitsForClient) lastMove = now;
         if (now - lastMove > silences.answer().toNanos()) {
             UpstreamConnection silent = upstream;
@@ -348,7 +390,7 @@ final class ProxyExchange implements Exchange, UpstreamDialer.Caller, UpstreamCo
     private void endForGood(Hindrance why) {
         UpstreamConnection left = upstream;
         if (answerBegun) {
-            client.channel().close();
+            client.cutOff();
         } else {
             give(why, null, Remedy.NONE);
             if (left != null) left.close();

@@ -14,7 +14,7 @@ final class RawRelay extends ByteRelay {
     private boolean clientFinished;
     private boolean upstreamFinished;
 
-    RawRelay(Client connection, UpstreamConnection upstream, HeldLease held) {
+    RawRelay(SwitchingClient connection, UpstreamConnection upstream, HeldLease held) {
         super(connection, upstream, held);
         this.lastMove = connection.loop().now;
         StreamBytes.allowHalfClosure(client);

@@ -5,6 +5,8 @@ import java.util.Optional;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.route.Destination;
 import org.carrel.domain.route.Origin;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
 import org.carrel.door.WebDoor;
 import org.carrel.gateway.GatewayMetrics.Refusal;
 import org.carrel.gateway.http1.BadMessageException;
@@ -30,6 +32,9 @@ final class RequestRouter {
 
     private static final String INTERFACE = "/api/";
     private static final String HEALTH = "/health/";
+    private static final String UNTRUSTED =
+            "A user has published this app, and at this address it could act in your name."
+                    + " Open the portal by its host name, or ask an administrator to trust the app.";
 
     private final Loop loop;
     private final GatewayParts parts;
@@ -131,9 +136,19 @@ final class RequestRouter {
 
     private Decision session(ClientIdentity client, RawRequest request, Destination.InSession place) {
         Identity identity = client.identify(request, place.origin());
-        return identity instanceof Known known
-                ? proxy(client, request, place, known, Optional.empty(), false)
-                : instead(client, request, place, identity, new Hindrance.Unproved(identity));
+        if (!(identity instanceof Known known))
+            return instead(client, request, place, identity, new Hindrance.Unproved(identity));
+        if (!place.ownOrigin() && !mayShareOrigin(place.id(), known))
+            return instead(client, request, place, known, new Hindrance.Refused(403, UNTRUSTED));
+        return proxy(client, request, place, known, Optional.empty(), false);
+    }
+
+    /// Asked here and not with the app's audience: a portal is in path mode also for who comes by its bare address, and
+    /// a session's user may let others in.
+    private boolean mayShareOrigin(SessionId id, Known known) {
+        Session session = parts.views.current().sessions().get(id);
+        return session == null
+                || parts.pathMode.allows(session.app(), known.principal().user());
     }
 
     private Decision service(ClientIdentity client, RawRequest request, Destination.OfService service)

@@ -1,12 +1,15 @@
 package org.carrel.gateway;
 
 import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.RecvByteBufAllocator;
+import io.netty.channel.SelectStrategy;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
@@ -25,11 +28,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
+import java.nio.channels.spi.SelectorProvider;
 import java.time.Duration;
 import java.util.Optional;
 import jdk.net.ExtendedSocketOptions;
 import jdk.net.UnixDomainPrincipal;
 import org.carrel.domain.machine.Endpoint;
+import org.carrel.door.LastingRegistrations;
 import org.carrel.port.SocketOwner;
 
 /// How sockets are made: native epoll where it can be had, else what the JDK offers.
@@ -41,6 +46,11 @@ enum Transport {
     /// below, or each one would stop and start the reading: two system calls.
     static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(64 * 1024, 192 * 1024);
 
+    /// Buffers for reading shrink with what comes, but not below a head or a usual message: one that is filled is
+    /// followed by another read, up to 16 in a row. None is held between reads.
+    static final RecvByteBufAllocator READS =
+            new AdaptiveRecvByteBufAllocator(2048, 2048, 64 * 1024).maxMessagesPerRead(16);
+
     /// A piece of a body from here on is sent at once, while it is in the processor's cache.
     static final int LARGE_PIECE = 32 * 1024;
 
@@ -51,8 +61,10 @@ enum Transport {
         return epollWanted && Epoll.isAvailable() ? EPOLL : NIO;
     }
 
-    IoHandlerFactory handlers() {
-        return this == EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+    IoHandlerFactory handlers(SelectStrategy strategy) {
+        return this == EPOLL
+                ? LastingRegistrations.of(EpollIoHandler.newFactory(0, () -> strategy))
+                : NioIoHandler.newFactory(SelectorProvider.provider(), () -> strategy);
     }
 
     /// @param listening descriptor of a socket that listens already; only with epoll
@@ -83,6 +95,7 @@ enum Transport {
                 .group(loop)
                 .handler(handler)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
+                .option(ChannelOption.RECVBUF_ALLOCATOR, READS)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) patience.toMillis());
     }
 

@@ -5,9 +5,11 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.unix.UnixChannel;
 import java.io.IOException;
 import java.nio.channels.NotYetConnectedException;
 import org.carrel.domain.session.SessionId;
+import org.carrel.gateway.SparingReads.Size;
 import org.carrel.gateway.http1.BadMessageException;
 import org.carrel.gateway.http1.Body;
 import org.carrel.gateway.http1.ChunkTracker;
@@ -68,6 +70,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
     private final Loop loop;
     private final Owner owner;
     private final HeadEnd headEnd;
+    private final SparingReads reads = new SparingReads();
     private @Nullable Channel channel;
     private @Nullable ByteBuf pending;
     private @Nullable Asker asker;
@@ -96,12 +99,14 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         channel = context.channel();
+        if (channel instanceof UnixChannel) channel.config().setRecvByteBufAllocator(reads);
     }
 
     void begin(Asker begun) {
         asker = begun;
         body = null;
         headEnd.reset();
+        reads.next(Size.HEAD);
     }
 
     /// The present request is over, well or not.
@@ -115,6 +120,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
     void become(Relay begun) {
         asker = null;
         relay = begun;
+        reads.next(Size.USUAL);
     }
 
     void close() {
@@ -171,7 +177,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
         if (answer.isInterim()) {
             if (asker.asked().http11()) {
                 asker.back().writeInterim(answer, loop.out);
-                client.write(loop.takeOut(client.channel().alloc(), 0));
+                client.write(loop.takeOut(client.alloc(), 0));
                 unflushed = client;
             }
             return true;
@@ -193,6 +199,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
                 && !follows.endsWithClose()
                 && !asker.asked().isUpgrade();
         body = follows;
+        reads.next(Size.USUAL);
         asker.answerBegins(answer);
         boolean close = client.isLastRequest()
                 || follows.endsWithClose()
@@ -205,7 +212,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
         asker.back().write(answer, close, 0, loop.out);
         int here = in.readableBytes();
         boolean copied = !follows.isDone() && here > 0 && here <= COPIED_BODY;
-        ByteBuf out = loop.takeOut(client.channel().alloc(), copied ? here : 0);
+        ByteBuf out = loop.takeOut(client.alloc(), copied ? here : 0);
         if (copied) {
             int taken = follows.take(in, ChunkTracker.Sink.NONE);
             out.writeBytes(in, taken);
@@ -224,13 +231,21 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
         } else {
             int taken = present.take(in, ChunkTracker.Sink.NONE);
             client.write(in.readRetainedSlice(taken));
-            if (taken >= Transport.LARGE_PIECE) client.channel().flush();
+            if (taken >= Transport.LARGE_PIECE) client.flush();
+            splice(client, present);
         }
         unflushed = client;
         // a flush can end everything: the client may have gone
         if (this.asker != asker) return false;
         if (present.isDone()) finish(asker);
         return true;
+    }
+
+    /// The last byte is read: with it comes what a workload sends beyond its length, which is not the next answer.
+    private void splice(Client client, Body present) {
+        long moved = present.unseen() < Transport.LARGE_PIECE ? 0 : client.splice(channel(), present.unseen() - 1);
+        present.skip(moved);
+        reads.next(moved > 0 && present.unseen() >= Transport.LARGE_PIECE ? Size.PEEK : Size.USUAL);
     }
 
     private void finish(Asker asker) {
@@ -253,7 +268,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         if (relay != null) relay.upstreamReadComplete();
-        if (unflushed != null) loop.lateFlushes.add(unflushed.channel());
+        if (unflushed != null) unflushed.flushLate();
         unflushed = null;
     }
 
@@ -292,7 +307,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
         ByteBuf late = filter.tick(asker.back(), loop);
         if (late.isReadable()) {
             client.write(late);
-            client.channel().flush();
+            client.flush();
         } else late.release();
     }
 

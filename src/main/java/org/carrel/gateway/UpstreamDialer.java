@@ -2,6 +2,7 @@ package org.carrel.gateway;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.util.concurrent.Future;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -26,9 +27,13 @@ final class UpstreamDialer {
     private static final int TRIES = 8;
     private static final long PAUSE_MILLIS = 50;
 
-    /// Who wants the connection. Exactly one of the last two is called, unless nobody wants it any more.
+    /// Who wants the connection. Exactly one of the last two is called, unless it is not wanted any more, or later.
     interface Caller {
         boolean stillWants();
+
+        /// The workload is there and has no room for it.
+        /// @return whether the caller will ask again later
+        boolean waitsForRoom();
 
         void connected(UpstreamConnection fresh);
 
@@ -54,6 +59,7 @@ final class UpstreamDialer {
 
     private void dial(int triesLeft) {
         if (!held.hasRoom()) {
+            if (caller.waitsForRoom()) return;
             loop.parts.metrics.refused(GatewayMetrics.Refusal.LIMIT);
             caller.notConnected(new Hindrance.Refused(503, "too many connections to this session at once"), null);
             return;
@@ -79,12 +85,13 @@ final class UpstreamDialer {
 
     private void farDialled(Future<Channel> done, UpstreamConnection fresh) {
         if (done.isSuccess()) {
+            held.connected();
             if (caller.stillWants()) caller.connected(fresh);
             else done.getNow().close();
             return;
         }
         held.connectFailed();
-        if (!caller.stillWants()) return;
+        if (!caller.stillWants() || waitsForRoom(done.cause())) return;
         caller.notConnected(
                 done.cause() instanceof Refused refused ? hindrance(refused.status()) : unreached(), done.cause());
     }
@@ -103,12 +110,13 @@ final class UpstreamDialer {
     private void dialled(Future<?> done, Channel channel, UpstreamConnection fresh, int triesLeft) {
         if (!done.isSuccess()) {
             held.connectFailed();
-            if (!caller.stillWants()) return;
+            if (!caller.stillWants() || waitsForRoom(done.cause())) return;
             if (isQueueFull(done.cause()) && triesLeft > 0)
                 loop.executor.schedule(() -> again(triesLeft - 1), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
             else caller.notConnected(new Hindrance.Silent(false, "it accepts no connection"), done.cause());
             return;
         }
+        held.connected();
         if (!caller.stillWants()) {
             channel.close();
             return;
@@ -126,6 +134,14 @@ final class UpstreamDialer {
             return;
         }
         caller.connected(fresh);
+    }
+
+    /// A port whose backlog is full says nothing, and another node's door tells no more than that it wasn't let in.
+    private boolean waitsForRoom(@Nullable Throwable cause) {
+        boolean crowded = cause instanceof Refused refused
+                ? refused.status() == Status.SILENT || refused.status() == Status.FULL
+                : cause instanceof ConnectTimeoutException || isQueueFull(cause);
+        return crowded && held.isConnected() && caller.waitsForRoom();
     }
 
     private void again(int triesLeft) {

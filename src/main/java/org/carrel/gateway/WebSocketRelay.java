@@ -27,7 +27,8 @@ final class WebSocketRelay extends ByteRelay {
 
     /// @param query    of the request that opened it
     /// @param extended the workload agreed to an extension
-    WebSocketRelay(Client connection, UpstreamConnection upstream, HeldLease held, String query, boolean extended) {
+    WebSocketRelay(
+            SwitchingClient connection, UpstreamConnection upstream, HeldLease held, String query, boolean extended) {
         super(connection, upstream, held);
         this.query = query;
         this.extended = extended;
@@ -171,7 +172,7 @@ final class WebSocketRelay extends ByteRelay {
     }
 
     /// Goes on with a talk that another gateway has begun.
-    WebSocketRelay(Client connection, UpstreamConnection upstream, HeldLease held, Talk talk) {
+    WebSocketRelay(SwitchingClient connection, UpstreamConnection upstream, HeldLease held, Talk talk) {
         this(connection, upstream, held, talk.query(), talk.extended());
         up.resume(talk.up());
         down.resume(talk.down());

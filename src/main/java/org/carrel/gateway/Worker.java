@@ -1,6 +1,7 @@
 package org.carrel.gateway;
 
 import java.util.concurrent.TimeUnit;
+import org.carrel.gateway.http2.AnswerFields;
 
 /// One event loop's share of the gateway: its clients' connections, and what decides about their requests and carries
 /// them. Only ever touched by that loop.
@@ -9,31 +10,41 @@ final class Worker {
     private static final long SIGN_OUTS_MILLIS = 250;
 
     final Loop loop;
-    final ClientConnections clients = new ClientConnections();
+    final ClientConnections clients = new ClientConnections(this::watchForSignOuts);
     final Leases leases;
     final RequestRouter router;
     final ReverseProxy proxy;
+    final AnswerFields answerFields;
     private final GatewayParts parts;
     private long checked = System.nanoTime();
     private long checkedVersion;
     private long checkedIdentities;
+    private boolean watching;
 
     Worker(Loop loop) {
         this.loop = loop;
         this.parts = loop.parts;
-        this.leases = new Leases(parts.limits);
+        this.leases = new Leases(loop);
         this.router = new RequestRouter(loop);
         this.proxy = new ReverseProxy(leases);
+        this.answerFields = new AnswerFields(parts.limits.sizes().headFields());
     }
 
     void startTicking() {
         long millis = parts.limits.silences().precision().toMillis();
         loop.executor.scheduleAtFixedRate(this::tick, millis, millis, TimeUnit.MILLISECONDS);
-        loop.executor.scheduleAtFixedRate(
-                this::lookForSignOuts, SIGN_OUTS_MILLIS, SIGN_OUTS_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /// For as long as there are connections.
+    private void watchForSignOuts() {
+        if (watching) return;
+        watching = true;
+        loop.executor.schedule(this::lookForSignOuts, SIGN_OUTS_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void lookForSignOuts() {
+        watching = false;
+        if (!clients.isEmpty()) watchForSignOuts();
         if (parts.identities.version() != checkedIdentities) tick();
     }
 

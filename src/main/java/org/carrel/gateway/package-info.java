@@ -11,6 +11,12 @@
 /// 6. `ProxyExchange` takes an idle `UpstreamConnection` of the lease, or has `UpstreamDialer` open one, and sends the
 ///    request. `Rewriting` says how heads change on their way.
 /// 7. `UpstreamConnection` reads the answer and writes it to the `Client`. After a 101 a `Relay` passes bytes on.
+///    A large body is left to `SplicePipe` where it can be.
+///
+/// In HTTP/2 a `ClientStream` of a `MultiplexedConnection` stands where `ClientConnection` does. It may wait at the
+/// `StreamGate` before step 3, and in the lease's `UpstreamLine` in step 6.
+///
+/// What is written leaves with `LateFlushes`; `Coalescing` says when the loop looks for events again.
 ///
 /// Nobody knows who called: a class reports back by a small interface, its own `Caller` or `Client`. Nothing in here
 /// blocks an event loop; what may block runs on virtual threads and comes back to its loop.

@@ -23,6 +23,13 @@ public interface Request {
     /// slow.
     InputStream body() throws IOException;
 
+    /// The same for an upload, of somebody who is known to be allowed one.
+    /// @param mostBytes instead of the usual limit
+    /// @throws BodyTooLarge at once where its length was announced, else while it is read
+    default InputStream body(long mostBytes) throws IOException {
+        return body();
+    }
+
     /// The parameters behind `?`, decoded; of equal names the first, and 1000 at most.
     default Map<String, String> parameters() {
         Map<String, String> parameters = new LinkedHashMap<>();

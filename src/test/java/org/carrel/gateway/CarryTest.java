@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -233,6 +234,35 @@ class CarryTest {
             assertThat(stage.longConnections()).isEqualTo(1);
             seen.countDown();
             assertThat(client.readToEnd()).isEqualTo("data: 2\n\n");
+        }
+    }
+
+    /// Of one of these lengths the kernel takes all but a little, which waits in the gateway for longer than a closed
+    /// connection lingers.
+    @Test
+    void a_connections_last_answer_waits_for_a_client_that_pauses() throws Exception {
+        byte[] step = new byte[96 * 1024];
+        int fewest = 33; // the kernel takes up to 4 MiB: `net.ipv4.tcp_wmem`
+        Backend.Script sized = (request, _, out) -> {
+            int steps = Integer.parseInt(request.line().split("[ /]+")[1]);
+            out.write(("HTTP/1.1 200 OK\r\nContent-Length: " + steps * step.length + "\r\n\r\n").getBytes(ISO_8859_1));
+            for (int i = 0; i < steps; i++) out.write(step);
+            return false;
+        };
+        List<RawClient> clients = new ArrayList<>();
+        try (Backend backend = new Backend(sized);
+                Stage stage = new Stage().with(ADAS, "ada", backend)) {
+            for (int steps = fewest; steps < 45; steps++) {
+                clients.add(new RawClient(stage.gateway().address(), 16 * 1024));
+                String request = stage.get("/" + steps).replace("\r\n\r\n", "\r\nConnection: close\r\n\r\n");
+                Backend.head(clients.getLast().send(request).in());
+            }
+            TimeUnit.SECONDS.sleep(4); // not a wait for anything: the pause is what is tried
+            for (int i = 0; i < clients.size(); i++)
+                assertThat(clients.get(i).in().transferTo(OutputStream.nullOutputStream()))
+                        .isEqualTo((long) (fewest + i) * step.length);
+        } finally {
+            for (RawClient client : clients) client.close();
         }
     }
 

@@ -103,6 +103,19 @@ class PagesTest {
     }
 
     @Test
+    void a_page_may_take_more_and_a_length_beyond_that_is_refused_before_the_client_sends_it() throws IOException {
+        try (Stage stage = new Stage()
+                        .withPortal(request ->
+                                Answer.text(200, "" + request.body(2 << 20).readAllBytes().length));
+                RawClient client = stage.client()) {
+            client.send(head(stage, "POST /x", "Content-Length: 2097152\r\n"));
+            assertThat(client.send("x".repeat(2 << 20)).reply().body()).isEqualTo("2097152");
+            client.send(head(stage, "POST /x", "Expect: 100-continue\r\nContent-Length: 2097153\r\n"));
+            assertThat(client.reply().status()).isEqualTo(413);
+        }
+    }
+
+    @Test
     void a_client_that_waits_for_continue_is_told_to_go_on_when_the_body_is_wanted() throws IOException {
         try (Stage stage = new Stage()
                         .withPortal(request ->

@@ -126,6 +126,13 @@ class TlsListenerTest {
     }
 
     @Test
+    void a_refusal_is_said_before_the_connection_ends() throws Exception {
+        try (RawClient client = client()) {
+            assertThat(client.exchange(stage.get("/a/../b")).status()).isEqualTo(400);
+        }
+    }
+
+    @Test
     void old_versions_and_garbage_get_nowhere() throws Exception {
         assertThatThrownBy(() -> RawClient.encrypted(stage.gateway().address(), List.of("TLSv1.1")))
                 .isInstanceOf(SSLException.class);

@@ -28,6 +28,8 @@ public @interface Needs {
         JUPYTER,
         /// R with the package Rserve
         RSERVE,
+        /// R with the package rsconnect
+        RSCONNECT,
         /// R with the package RSclient
         RSCLIENT,
         /// Perl with Statistics::R::IO
@@ -60,6 +62,7 @@ public @interface Needs {
         /// dropbear and ssh
         SSH_SERVER,
         RSYNC,
+        STRACE,
         /// its programs, of any version; its service needn't run
         POSTGRES,
         /// OpenLDAP's server; its service needn't run

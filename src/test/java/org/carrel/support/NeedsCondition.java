@@ -32,6 +32,7 @@ final class NeedsCondition implements ExecutionCondition {
             case R -> hasPackage("shiny");
             case RMARKDOWN -> hasPackage("rmarkdown") && exists("/usr/bin/pandoc");
             case RSERVE -> hasPackage("Rserve");
+            case RSCONNECT -> hasPackage("rsconnect");
             case RSCLIENT -> hasPackage("RSclient");
             case PERL_RSERVE -> exists("/usr/share/perl5/Statistics/R/IO/Rserve.pm");
             case JUPYTER -> exists("/usr/bin/jupyter-notebook") && exists("/usr/share/jupyter/kernels/ir");
@@ -69,6 +70,7 @@ final class NeedsCondition implements ExecutionCondition {
             case GIT -> exists("/usr/bin/git");
             case SSH_SERVER -> exists("/usr/sbin/dropbear") && exists("/usr/bin/ssh");
             case RSYNC -> exists("/usr/bin/rsync");
+            case STRACE -> exists("/usr/bin/strace");
             case POSTGRES -> Postgres.isHere();
             case SLAPD -> exists(Slapd.PROGRAM);
             case DOCKER ->

@@ -148,7 +148,12 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
     }
 
     public static boolean isBareAddress(String host) {
-        return host.startsWith("[") || host.chars().allMatch(c -> c == '.' || c >= '0' && c <= '9');
+        if (host.startsWith("[")) return true;
+        for (int i = 0; i < host.length(); i++) {
+            char c = host.charAt(i);
+            if (c != '.' && (c < '0' || c > '9')) return false;
+        }
+        return true;
     }
 
     private Destination atHome(SessionId id, String authority, String rest, String query) {
@@ -169,6 +174,7 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
     }
 
     private static Destination within(SessionId id, String prefix, boolean ownOrigin, String path) {
+        if (!path.startsWith(BESIDE, prefix.length())) return new Destination.InSession(id, prefix, ownOrigin);
         String rest = path.substring(prefix.length());
         if (rest.equals(BESIDE)) return new Destination.Elsewhere(308, prefix + BESIDE + "/");
         if (rest.startsWith(BESIDE + "/"))

@@ -13,7 +13,7 @@ public sealed interface Destination {
     /// @param ownOrigin the host name belongs to this session alone
     record InSession(SessionId id, String prefix, boolean ownOrigin) implements Destination {
         public Origin origin() {
-            return ownOrigin ? new Origin.OfSession(id) : new Origin.BelowPortal(id);
+            return ownOrigin ? new Origin.OfSession(id) : Origin.BELOW_PORTAL;
         }
 
         /// A path without what is ours.
@@ -44,7 +44,7 @@ public sealed interface Destination {
     /// @param path what follows `/.carrel`, begins with `/`
     record Beside(SessionId id, String prefix, boolean ownOrigin, String path) implements Destination {
         public Origin origin() {
-            return ownOrigin ? new Origin.OfSession(id) : new Origin.BelowPortal(id);
+            return ownOrigin ? new Origin.OfSession(id) : Origin.BELOW_PORTAL;
         }
     }
 

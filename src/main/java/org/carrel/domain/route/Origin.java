@@ -6,6 +6,7 @@ import org.carrel.domain.session.SessionId;
 /// Whose origin a request was addressed to. What proves somebody at one proves nothing at another.
 public sealed interface Origin {
     Origin PORTAL = new OfPortal();
+    Origin BELOW_PORTAL = new BelowPortal();
 
     /// Browsers send the portal's cookies there.
     default boolean isOnPortalsHost() {
@@ -14,8 +15,8 @@ public sealed interface Origin {
 
     record OfPortal() implements Origin {}
 
-    /// the portal's, where a session lies below `/s/<id>/`
-    record BelowPortal(SessionId id) implements Origin {}
+    /// the portal's, where sessions lie below `/s/<id>/`: one for all of them, as it is to a browser
+    record BelowPortal() implements Origin {}
 
     /// a host name that belongs to this session alone
     record OfSession(SessionId id) implements Origin {}

@@ -29,6 +29,14 @@ public abstract sealed class Body {
 
     public abstract boolean isDone();
 
+    /// How many of the bytes that come next belong to it whatever they are.
+    public long unseen() {
+        return 0;
+    }
+
+    /// @param bytes of those; they count as taken
+    public void skip(long bytes) {}
+
     /// a close of the connection is its proper end
     public boolean endsWithClose() {
         return false;
@@ -51,6 +59,16 @@ public abstract sealed class Body {
             if (taken > 0) sink.data(in, in.readerIndex(), taken);
             left -= taken;
             return taken;
+        }
+
+        @Override
+        public long unseen() {
+            return left;
+        }
+
+        @Override
+        public void skip(long bytes) {
+            left -= bytes;
         }
 
         @Override

@@ -10,6 +10,9 @@ import org.carrel.http.Header;
 
 /// The field lines of one head, as positions in an array. Reused from head to head by one event loop.
 public final class Fields {
+    /// what nearly every `Connection` says
+    private static final List<String> KEEP_ALIVE = List.of("keep-alive");
+
     private final int[] nameStarts;
     private final int[] nameEnds;
     private final int[] valueStarts;
@@ -19,6 +22,8 @@ public final class Fields {
     private final boolean[] underscored;
     private byte[] bytes = new byte[0];
     private int count;
+    /// a bit for each `KnownField`: most that are asked for aren't there
+    private long present;
 
     /// @param most fields, more are refused with 431
     public Fields(int most) {
@@ -36,6 +41,7 @@ public final class Fields {
     void parse(byte[] head, int from, int to) throws BadMessageException {
         bytes = head;
         count = 0;
+        present = 0;
         int at = from;
         while (head[at] != '\r') at = line(head, at, to);
         if (at + 2 != to || head[at + 1] != '\n') throw bad("a bare carriage return in the head");
@@ -67,6 +73,7 @@ public final class Fields {
         KnownField knownField = KnownField.of(head, start, nameEnds[count], hash);
         // a client's `X_Forwarded_For` passes proxies that would have written the true one
         meanings[count] = underscore && knownField.isIdentity() ? KnownField.IDENTITY : knownField;
+        present |= meanings[count].bit;
         count++;
         return at + 2;
     }
@@ -83,7 +90,11 @@ public final class Fields {
         return bytes;
     }
 
-    int lineStart(int i) {
+    public int nameEnd(int i) {
+        return nameEnds[i];
+    }
+
+    public int lineStart(int i) {
         return nameStarts[i];
     }
 
@@ -94,11 +105,11 @@ public final class Fields {
         return at + 1;
     }
 
-    int valueStart(int i) {
+    public int valueStart(int i) {
         return valueStarts[i];
     }
 
-    int valueEnd(int i) {
+    public int valueEnd(int i) {
         return valueEnds[i];
     }
 
@@ -114,12 +125,33 @@ public final class Fields {
         return new String(bytes, valueStarts[i], valueEnds[i] - valueStarts[i], ISO_8859_1);
     }
 
+    /// @param names lower case
+    boolean isNamedAnyOf(int i, List<String> names) {
+        for (int n = 0; n < names.size(); n++)
+            if (Chars.same(bytes, nameStarts[i], nameEnds[i], names.get(n))) return true;
+        return false;
+    }
+
+    /// @param name in any case
+    boolean says(String name, String value) {
+        for (int i = 0; i < count; i++)
+            if (Chars.exactly(bytes, valueStarts[i], valueEnds[i], value) && name(i).equalsIgnoreCase(name))
+                return true;
+        return false;
+    }
+
+    boolean valueBeginsWith(int i, String lowerCase) {
+        int end = valueStarts[i] + lowerCase.length();
+        return end <= valueEnds[i] && Chars.same(bytes, valueStarts[i], end, lowerCase);
+    }
+
     boolean valueIs(int i, String lowerCase) {
         return Chars.same(bytes, valueStarts[i], valueEnds[i], lowerCase);
     }
 
     /// @return its position, -1 when there is none
     int first(KnownField knownField) {
+        if ((present & knownField.bit) == 0) return -1;
         for (int i = 0; i < count; i++) if (meanings[i] == knownField) return i;
         return -1;
     }
@@ -131,6 +163,7 @@ public final class Fields {
     }
 
     public int times(KnownField knownField) {
+        if ((present & knownField.bit) == 0) return 0;
         int times = 0;
         for (int i = 0; i < count; i++) if (meanings[i] == knownField) times++;
         return times;
@@ -144,6 +177,9 @@ public final class Fields {
 
     /// A list of tokens over all fields of this kind, lower case, at most 32.
     List<String> tokens(KnownField knownField) throws BadMessageException {
+        int first = first(knownField);
+        if (first < 0) return List.of();
+        if (valueIs(first, "keep-alive") && times(knownField) == 1) return KEEP_ALIVE;
         List<String> tokens = new ArrayList<>(2);
         for (int i = 0; i < count; i++) {
             if (meanings[i] != knownField) continue;

@@ -98,6 +98,9 @@ public enum KnownField {
     private static final byte[][] NAMES = new byte[SLOTS][];
     private static final KnownField[] MEANINGS = new KnownField[SLOTS];
 
+    /// its own, of the 64 that a `long` has
+    final long bit = 1L << ordinal();
+
     private final String[] names;
 
     KnownField(String... names) {
@@ -105,6 +108,7 @@ public enum KnownField {
     }
 
     static {
+        if (values().length > Long.SIZE) throw new IllegalStateException("more known fields than bits");
         for (KnownField knownField : values()) for (String name : knownField.names) put(name, knownField);
         for (String name : ALLOWED) put(name, OTHER);
     }

@@ -146,7 +146,7 @@ public final class RawRequest {
     }
 
     private void readConnection() throws BadMessageException {
-        connection = fields.first(KnownField.CONNECTION) < 0 ? List.of() : fields.tokens(KnownField.CONNECTION);
+        connection = fields.tokens(KnownField.CONNECTION);
         upgrade = "";
         if (minor == 1 && connection.contains("upgrade") && fields.times(KnownField.UPGRADE) == 1) {
             List<String> wanted = fields.tokens(KnownField.UPGRADE);
@@ -183,9 +183,7 @@ public final class RawRequest {
     /// @param name of a field, in any case
     /// @return whether it is there with exactly this value
     public boolean says(String name, String value) {
-        for (int i = 0; i < fields.count(); i++)
-            if (fields.name(i).equalsIgnoreCase(name) && fields.value(i).equals(value)) return true;
-        return false;
+        return fields.says(name, value);
     }
 
     public String query() {
@@ -238,7 +236,7 @@ public final class RawRequest {
     }
 
     boolean isNominated(int field) {
-        return !connection.isEmpty() && connection.contains(fields.name(field).toLowerCase(java.util.Locale.ROOT));
+        return fields.isNamedAnyOf(field, connection);
     }
 
     /// All `Cookie` and `Authorization` values, each followed by a line feed, which none can hold.

@@ -3,7 +3,6 @@ package org.carrel.gateway.http1;
 import static org.carrel.gateway.http1.BadMessageException.bad;
 
 import java.util.List;
-import java.util.Locale;
 
 /// A workload's answer head as positions in an array, nearly as strict as requests are: how long its body is may be
 /// told twice, as some frameworks do, since what browsers get is written anew. Reused by one event loop.
@@ -28,7 +27,7 @@ public final class RawResponse {
         this.length = length;
         int at = statusLine(head, length);
         fields.parse(head, at, length);
-        connection = fields.first(KnownField.CONNECTION) < 0 ? List.of() : fields.tokens(KnownField.CONNECTION);
+        connection = fields.tokens(KnownField.CONNECTION);
         chunked = fields.isChunkedAnswer();
         // Source: RFC 9112 6.3, "the Transfer-Encoding overrides the Content-Length"
         contentLength = chunked ? -1 : fields.agreedLength();
@@ -82,7 +81,7 @@ public final class RawResponse {
 
     public boolean isEventStream() {
         int type = fields.first(KnownField.CONTENT_TYPE);
-        return type >= 0 && fields.value(type).toLowerCase(Locale.ROOT).startsWith("text/event-stream");
+        return type >= 0 && fields.valueBeginsWith(type, "text/event-stream");
     }
 
     /// 200, HTML, as its author wrote it: not compressed, not a part
@@ -91,7 +90,7 @@ public final class RawResponse {
         int type = fields.first(KnownField.CONTENT_TYPE);
         int encoding = fields.first(KnownField.CONTENT_ENCODING);
         return type >= 0
-                && fields.value(type).toLowerCase(Locale.ROOT).startsWith("text/html")
+                && fields.valueBeginsWith(type, "text/html")
                 && (encoding < 0 || fields.valueIs(encoding, "identity"));
     }
 
@@ -101,7 +100,7 @@ public final class RawResponse {
     }
 
     boolean isNominated(int field) {
-        return !connection.isEmpty() && connection.contains(fields.name(field).toLowerCase(Locale.ROOT));
+        return fields.isNamedAnyOf(field, connection);
     }
 
     boolean isChunked() {

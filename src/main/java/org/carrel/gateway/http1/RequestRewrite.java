@@ -2,6 +2,7 @@ package org.carrel.gateway.http1;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -36,6 +37,10 @@ public final class RequestRewrite {
     private final String cookies;
     private final byte[][] droppedNames;
     private final int[] droppedHashes;
+    /// the `Cookie` that was filtered last, and what was left of it: the next one is nearly always the same
+    private byte[] lastCookie = new byte[0];
+
+    private String lastRest = "";
 
     /// @param dropsAuthorization it was proof for us
     /// @param untold             names of fields that are for us alone
@@ -65,7 +70,7 @@ public final class RequestRewrite {
         Bytes lines = new Bytes(256);
         for (Header header : identity) addLine(lines, header);
         for (Header header : inject) addLine(lines, header);
-        ours = java.util.Arrays.copyOf(lines.array(), lines.length());
+        ours = Arrays.copyOf(lines.array(), lines.length());
         List<String> dropped = Stream.concat(untold.stream(), inject.stream().map(Header::name))
                 .toList();
         droppedNames = new byte[dropped.size()][];
@@ -123,7 +128,7 @@ public final class RequestRewrite {
         byte[] from = fields.bytes();
         int runStart = -1;
         int runEnd = -1;
-        StringBuilder together = new StringBuilder(cookies);
+        String together = cookies;
         for (int i = 0; i < fields.count(); i++) {
             if (keeps(request, fields, i, uncoded)) {
                 if (runStart < 0) runStart = fields.lineStart(i);
@@ -133,13 +138,22 @@ public final class RequestRewrite {
             if (runStart >= 0) out.add(from, runStart, runEnd);
             runStart = -1;
             if (!isSharedCookie(fields, i)) continue;
-            String rest = CookieFilter.without(fields.value(i), way, withheld);
+            String rest = restOfCookie(fields, i);
             if (rest.isEmpty()) continue;
             if (withheld.isEmpty()) out.add("Cookie: ").add(rest).add(END);
-            else together.append(together.isEmpty() ? "" : "; ").append(rest);
+            else together = together.isEmpty() ? rest : together + "; " + rest;
         }
         if (runStart >= 0) out.add(from, runStart, runEnd);
-        if (!together.isEmpty()) out.add("Cookie: ").add(together.toString()).add(END);
+        if (!together.isEmpty()) out.add("Cookie: ").add(together).add(END);
+    }
+
+    private String restOfCookie(Fields fields, int i) {
+        byte[] from = fields.bytes();
+        if (!Arrays.equals(from, fields.valueStart(i), fields.valueEnd(i), lastCookie, 0, lastCookie.length)) {
+            lastCookie = Arrays.copyOfRange(from, fields.valueStart(i), fields.valueEnd(i));
+            lastRest = CookieFilter.without(fields.value(i), way, withheld);
+        }
+        return lastRest;
     }
 
     private boolean keeps(RawRequest request, Fields fields, int i, boolean uncoded) {

@@ -120,15 +120,15 @@ public final class ListenerCertificate implements AutoCloseable {
     private InUse load() throws UnusableException {
         ServerKey pair = ServerKey.read(chain, key);
         try {
-            SslContext context = SslContextBuilder.forServer(pair.key(), pair.chain())
+            SslContextBuilder builder = SslContextBuilder.forServer(pair.key(), pair.chain())
                     .protocols("TLSv1.3", "TLSv1.2")
                     .applicationProtocolConfig(new ApplicationProtocolConfig(
                             ApplicationProtocolConfig.Protocol.ALPN,
                             ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
                             ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
-                            "http/1.1"))
-                    .build();
-            return new InUse(context, pair);
+                            "h2",
+                            "http/1.1"));
+            return new InUse(ServerContexts.build(builder, pair.key()), pair);
         } catch (IOException unfit) {
             throw new IllegalStateException(
                     "the certificate in " + chain + " can't be used: " + unfit.getMessage(), unfit);

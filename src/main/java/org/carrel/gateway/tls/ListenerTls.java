@@ -2,6 +2,7 @@ package org.carrel.gateway.tls;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
@@ -26,6 +27,12 @@ public final class ListenerTls {
         return channel.pipeline().get(SslHandler.class) != null;
     }
 
+    /// Known from the first bytes behind the handshake on.
+    public static boolean isHttp2(Channel channel) {
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        return tls != null && ApplicationProtocolNames.HTTP_2.equals(tls.applicationProtocol());
+    }
+
     /// The socket alone is the whole connection: another process could go on with it.
     public static boolean isBare(Channel channel) {
         Offer undecided = channel.pipeline().get(Offer.class);
@@ -38,6 +45,7 @@ public final class ListenerTls {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         if (tls == null) return StreamBytes.endOutput(channel);
         Promise<Void> ended = channel.eventLoop().newPromise();
+        channel.flush(); // what isn't encrypted when the engine closes is dropped
         tls.closeOutbound().addListener(_ -> StreamBytes.endOutput(channel).addListener(_ -> ended.trySuccess(null)));
         return ended;
     }

@@ -1,0 +1,217 @@
+package org.carrel.gateway.http2;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2HeadersDecoder;
+import io.netty.util.AsciiString;
+import java.util.Arrays;
+import java.util.Optional;
+import org.carrel.gateway.http1.BadMessageException;
+import org.carrel.gateway.http1.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/// The fields of one block, as the head that an HTTP/1.1 client would have sent. What that head means is said by
+/// `RawRequest`, as for any other; here it is seen to that no field can become more than its own line, and that
+/// nothing but the frames says where the body ends. Reused from block to block by one connection.
+///
+/// Source: RFC 9113 8.2 and 8.3.
+public final class RequestFields {
+    /// what each field counts beside its name and value. Source: RFC 9113 6.5.2
+    private static final int FIELD_OVERHEAD = 32;
+
+    /// A block unpacks to at most twice its bytes and this: each entry of the tables named once. One that names a large
+    /// entry again and again would make us keep much for next to nothing. Source: RFC 7541 7.3
+    private static final int TABLE_BYTES = 8 * 1024;
+
+    private static final boolean[] NAME = new boolean[256];
+
+    static {
+        for (char c : "!#$%&'*+-.^_`|~0123456789abcdefghijklmnopqrstuvwxyz".toCharArray()) NAME[c] = true;
+    }
+
+    private final int mostHeadBytes;
+    private final int mostListBytes;
+    private final Bytes lines = new Bytes(512);
+    private final Bytes cookies = new Bytes(256);
+    private final Bytes head = new Bytes(1024);
+    private @Nullable AsciiString method;
+    private @Nullable AsciiString scheme;
+    private @Nullable AsciiString authority;
+    private @Nullable AsciiString path;
+    private @Nullable AsciiString host;
+    private @Nullable String fault;
+    private boolean ordinaryCame;
+    private boolean lengthCame;
+    private boolean tooLong;
+    private long unpacked;
+
+    RequestFields(int mostHeadBytes, int mostFields) {
+        this.mostHeadBytes = mostHeadBytes;
+        this.mostListBytes = mostHeadBytes + mostFields * FIELD_OVERHEAD;
+    }
+
+    int mostListBytes() {
+        return mostListBytes;
+    }
+
+    /// Each block that it decodes is found here afterwards, and not in what it returns.
+    Http2HeadersDecoder decoder() {
+        Http2Headers passing = new DefaultHttp2Headers(false, 2) {
+            @Override
+            public Http2Headers add(CharSequence name, CharSequence value) {
+                field(AsciiString.of(name), AsciiString.of(value));
+                return this;
+            }
+        };
+        return new DefaultHttp2HeadersDecoder(false, mostListBytes) {
+            @Override
+            protected Http2Headers newHeaders() {
+                return passing;
+            }
+
+            @Override
+            public Http2Headers decodeHeaders(int stream, ByteBuf block) throws Http2Exception {
+                clear();
+                long most = 2L * block.readableBytes() + TABLE_BYTES;
+                try {
+                    super.decodeHeaders(stream, block);
+                } catch (Http2Exception.HeaderListSizeException decodedAllTheSame) {
+                    tooLong = true;
+                }
+                if (unpacked > most)
+                    throw Http2Exception.connectionError(Http2Error.ENHANCE_YOUR_CALM, "fields that unpack too far");
+                return passing;
+            }
+        };
+    }
+
+    private void clear() {
+        lines.clear();
+        cookies.clear();
+        method = scheme = authority = path = host = null;
+        fault = null;
+        unpacked = 0;
+        ordinaryCame = lengthCame = tooLong = false;
+    }
+
+    private void field(AsciiString name, AsciiString value) {
+        unpacked += name.length() + value.length();
+        if (!isValue(value)) fault = "a line break, a NUL or an outer blank in a header field";
+        else if (!name.isEmpty() && name.byteAt(0) == ':') pseudo(name, value);
+        else if (!isName(name)) fault = "a malformed header field name";
+        else ordinary(name, value);
+    }
+
+    private void pseudo(AsciiString name, AsciiString value) {
+        if (ordinaryCame) fault = "a pseudo-header behind a header field";
+        if (value.isEmpty() || !isWord(value)) fault = "a pseudo-header that is empty or holds a blank";
+        switch (name.toString()) {
+            case ":method" -> method = once(method, value);
+            case ":scheme" -> scheme = once(scheme, value);
+            case ":authority" -> authority = once(authority, value);
+            case ":path" -> path = once(path, value);
+            default -> fault = "a pseudo-header that no request has";
+        }
+    }
+
+    private void ordinary(AsciiString name, AsciiString value) {
+        ordinaryCame = true;
+        switch (name.toString()) {
+            case "host" -> host = once(host, value);
+            case "cookie" -> {
+                if (!value.isEmpty()) add(cookies.add(cookies.length() == 0 ? "" : "; "), value);
+            }
+            case "connection", "keep-alive", "proxy-connection", "transfer-encoding", "upgrade" ->
+                fault = "a header field that belongs to a connection";
+            case "te" -> {
+                if (!value.contentEqualsIgnoreCase("trailers")) fault = "a TE other than trailers";
+            }
+            case "content-length" -> {
+                lengthCame = true;
+                line(name, value);
+            }
+            default -> line(name, value);
+        }
+    }
+
+    private void line(AsciiString name, AsciiString value) {
+        add(add(lines, name).add(": "), value).add("\r\n");
+    }
+
+    private AsciiString once(@Nullable AsciiString earlier, AsciiString value) {
+        if (earlier != null) fault = "a pseudo-header or a Host that is there twice";
+        return value;
+    }
+
+    /// @return why it is no request of HTTP/2 at all
+    Optional<String> faultAsRequest() {
+        if (fault != null || tooLong) return Optional.ofNullable(fault);
+        if (isMethod("CONNECT")) return Optional.empty();
+        if (method == null || scheme == null || path == null) return Optional.of("a pseudo-header is missing");
+        if (path.byteAt(0) != '/' && !path.contentEquals("*")) return Optional.of("a malformed :path");
+        if (authority != null && host != null && !authority.contentEqualsIgnoreCase(host))
+            return Optional.of("a Host that differs from :authority");
+        return Optional.empty();
+    }
+
+    Optional<String> faultAsTrailers() {
+        boolean pseudo = method != null || scheme != null || authority != null || path != null;
+        return pseudo ? Optional.of("a pseudo-header among trailers") : Optional.ofNullable(fault);
+    }
+
+    public boolean isMethod(String wanted) {
+        return method != null && method.contentEquals(wanted);
+    }
+
+    /// @param bodyFollows where no length is told, it is said to come in chunks
+    /// @return with its empty line
+    public byte[] head(boolean bodyFollows) throws BadMessageException {
+        if (tooLong) throw new BadMessageException(431, "the head is too long");
+        if (method == null || path == null) throw new BadMessageException(405, "this method isn't served here");
+        add(add(head.clear(), method).add(' '), path).add(" HTTP/1.1\r\n");
+        AsciiString addressed = authority != null ? authority : host;
+        if (addressed != null) add(head.add("Host: "), addressed).add("\r\n");
+        head.add(lines.array(), 0, lines.length());
+        if (cookies.length() > 0)
+            head.add("Cookie: ").add(cookies.array(), 0, cookies.length()).add("\r\n");
+        if (bodyFollows && !lengthCame) head.add("Transfer-Encoding: chunked\r\n");
+        head.add("\r\n");
+        if (head.length() > mostHeadBytes) throw new BadMessageException(431, "the head is too long");
+        return Arrays.copyOf(head.array(), head.length());
+    }
+
+    private static Bytes add(Bytes to, AsciiString text) {
+        return to.add(text.array(), text.arrayOffset(), text.arrayOffset() + text.length());
+    }
+
+    private static boolean isName(AsciiString name) {
+        byte[] bytes = name.array();
+        int end = name.arrayOffset() + name.length();
+        for (int i = name.arrayOffset(); i < end; i++) if (!NAME[bytes[i] & 0xff]) return false;
+        return !name.isEmpty();
+    }
+
+    private static boolean isValue(AsciiString value) {
+        byte[] bytes = value.array();
+        int start = value.arrayOffset();
+        int end = start + value.length();
+        for (int i = start; i < end; i++) {
+            int c = bytes[i] & 0xff;
+            if (c <= '\r' && (c == '\r' || c == '\n' || c == 0)) return false;
+        }
+        return start == end || !isBlank(bytes[start]) && !isBlank(bytes[end - 1]);
+    }
+
+    private static boolean isWord(AsciiString value) {
+        for (int i = 0; i < value.length(); i++) if (isBlank(value.byteAt(i))) return false;
+        return true;
+    }
+
+    private static boolean isBlank(byte c) {
+        return c == ' ' || c == '\t';
+    }
+}

@@ -1,0 +1,10 @@
+package org.carrel.http;
+
+import java.io.IOException;
+
+/// Becomes a 413 where no handler has better words.
+public final class BodyTooLarge extends IOException {
+    public BodyTooLarge(long mostBytes) {
+        super("a body of more than " + mostBytes + " bytes");
+    }
+}

@@ -1,0 +1,150 @@
+package org.carrel.gateway;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.carrel.gateway.support.Stage.ADAS;
+import static org.carrel.gateway.support.Stage.BENS;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import org.carrel.gateway.support.Backend;
+import org.carrel.gateway.support.EchoSocket;
+import org.carrel.gateway.support.LoopMeter;
+import org.carrel.gateway.support.LoopMeter.Work;
+import org.carrel.gateway.support.RawClient;
+import org.carrel.gateway.support.Stage;
+import org.carrel.gateway.tls.ListenerCertificate;
+import org.carrel.support.Needs;
+import org.carrel.support.Needs.Thing;
+import org.carrel.support.PemFiles;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What a request and a message cost the gateway, in what doesn't depend on the machine. Times: `bench/run`.
+@ParameterizedClass
+@ValueSource(strings = {"http", "https"})
+class CostTest {
+    private static final int TIMES = 1000;
+    /// Each way one wait, one read and one write; the rest is for ticks of the clock.
+    private static final double MOST_CALLS = 6.5;
+
+    private static final long MOST_BYTES_OF_A_REQUEST = 1400;
+    private static final long MOST_BYTES_OF_AN_ECHO = 100;
+    /// more for either, for what `SSLEngine` is given and returns
+    private static final long MOST_BYTES_OF_TLS = 550;
+
+    private static final String BROWSER = """
+            User-Agent: Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0\r
+            Accept: */*\r
+            Accept-Language: en-US,en;q=0.5\r
+            Accept-Encoding: gzip, deflate, br, zstd\r
+            Cookie: theme=dark; carrel_user=ada\r
+            Sec-Fetch-Dest: script\r
+            Sec-Fetch-Mode: no-cors\r
+            Sec-Fetch-Site: same-origin\r
+            """;
+    private static final String SCRIPT =
+            "HTTP/1.1 200 OK\r\nContent-Type: text/javascript\r\nContent-Length: 1024\r\n\r\n" + "x".repeat(1024);
+
+    private static PemFiles pem;
+
+    @Parameter
+    String scheme;
+
+    private ListenerCertificate certificate;
+    private Backend files;
+    private Backend echo;
+    private Stage stage;
+    private RawClient client;
+
+    @BeforeAll
+    static void make(@TempDir Path directory) throws Exception {
+        pem = PemFiles.make(directory, "portal");
+    }
+
+    @BeforeEach
+    void open() throws Exception {
+        certificate = ListenerCertificate.open(pem.certificate(), pem.key(), InstantSource.system());
+        files = Backend.answering(_ -> SCRIPT);
+        echo = new Backend(new EchoSocket());
+        GatewaySettings plain = Stage.settings(Limits.DEFAULT);
+        stage = new Stage(scheme.equals("https") ? plain.with(certificate::context) : plain);
+        client = scheme.equals("https")
+                ? RawClient.encrypted(stage.gateway().address(), List.of("TLSv1.3"))
+                : stage.client();
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        client.close();
+        stage.close();
+        files.close();
+        echo.close();
+        certificate.close();
+    }
+
+    @Test
+    void a_request_allocates_little() throws IOException {
+        assertThat(LoopMeter.allocated(TIMES, request())).isBetween(0L, MOST_BYTES_OF_A_REQUEST + forTls());
+    }
+
+    @Test
+    void an_echo_allocates_next_to_nothing() throws IOException {
+        assertThat(LoopMeter.allocated(TIMES, message())).isBetween(0L, MOST_BYTES_OF_AN_ECHO + forTls());
+    }
+
+    @Test
+    @Needs({Thing.ROOT, Thing.STRACE})
+    void a_request_takes_six_system_calls() throws Exception {
+        assertFew(LoopMeter.systemCalls(TIMES, request()));
+    }
+
+    @Test
+    @Needs({Thing.ROOT, Thing.STRACE})
+    void an_echo_takes_six_system_calls() throws Exception {
+        assertFew(LoopMeter.systemCalls(TIMES, message()));
+    }
+
+    private long forTls() {
+        return scheme.equals("https") ? MOST_BYTES_OF_TLS : 0;
+    }
+
+    /// With fewer than two reads and two writes the wrong threads were watched.
+    private static void assertFew(Map<String, Double> calls) {
+        assertThat(calls.values().stream().mapToDouble(it -> it).sum())
+                .as(calls.toString())
+                .isBetween(3.9, MOST_CALLS);
+    }
+
+    /// To two sessions in turn, below the portal's address: one connection serves all of a user's there.
+    private Work request() {
+        stage.with(ADAS, "ada", files).with(BENS, "ada", files);
+        int[] turn = {0};
+        String host = "127.0.0.1:" + stage.gateway().address().getPort();
+        return () -> {
+            String head = "GET /s/" + (turn[0]++ % 2 == 0 ? ADAS : BENS) + "/shared/shiny.js HTTP/1.1\r\nHost: " + host
+                    + "\r\nConnection: keep-alive\r\n" + BROWSER + "\r\n";
+            assertThat(client.exchange(head).body()).hasSize(1024);
+        };
+    }
+
+    private Work message() throws IOException {
+        stage.with(ADAS, "ada", echo);
+        client.send("GET /websocket/ HTTP/1.1\r\nHost: " + stage.origin(ADAS) + "\r\nOrigin: " + scheme + "://"
+                + stage.origin(ADAS) + "\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
+                + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n" + BROWSER + "\r\n");
+        assertThat(Backend.head(client.in())).startsWith("HTTP/1.1 101 ");
+        byte[] frame = EchoSocket.frame(0x81, "x".repeat(100).getBytes(US_ASCII), true);
+        return () ->
+                assertThat(EchoSocket.read(client.send(frame).in()).payload()).hasSize(100);
+    }
+}

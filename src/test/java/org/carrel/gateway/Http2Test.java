@@ -1,0 +1,690 @@
+package org.carrel.gateway;
+
+import static io.netty.handler.codec.http2.Http2Error.ENHANCE_YOUR_CALM;
+import static io.netty.handler.codec.http2.Http2Error.FLOW_CONTROL_ERROR;
+import static io.netty.handler.codec.http2.Http2Error.INTERNAL_ERROR;
+import static io.netty.handler.codec.http2.Http2Error.NO_ERROR;
+import static io.netty.handler.codec.http2.Http2Error.PROTOCOL_ERROR;
+import static io.netty.handler.codec.http2.Http2Error.REFUSED_STREAM;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.carrel.gateway.support.Stage.ADAS;
+import static org.carrel.gateway.support.Stage.BENS;
+
+import com.microsoft.playwright.Browser;
+import com.microsoft.playwright.BrowserContext;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Playwright;
+import com.microsoft.playwright.options.Cookie;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.StandardProtocolFamily;
+import java.net.URI;
+import java.net.UnixDomainSocketAddress;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.carrel.domain.kind.ProxyRules;
+import org.carrel.domain.machine.Endpoint;
+import org.carrel.gateway.GatewayMetrics.Refusal;
+import org.carrel.gateway.http2.ServerConnection;
+import org.carrel.gateway.restart.Listening;
+import org.carrel.gateway.support.Backend;
+import org.carrel.gateway.support.Stage;
+import org.carrel.gateway.support.StreamClient;
+import org.carrel.gateway.support.StreamClient.GoAway;
+import org.carrel.gateway.support.StreamClient.Stream;
+import org.carrel.gateway.tls.ListenerCertificate;
+import org.carrel.http.Answer;
+import org.carrel.http.Feed;
+import org.carrel.support.Chromium;
+import org.carrel.support.Needs;
+import org.carrel.support.PemFiles;
+import org.carrel.support.Trusting;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class Http2Test {
+    private static final int FILES = 50;
+    private static final int WINDOW = 65_535;
+    private static final String LARGE = "abcdefghijklmnopqrstuvw".repeat(20_000);
+    private static final int ENDLESS_PIECES = 1024;
+
+    @TempDir
+    static Path made;
+
+    private static ListenerCertificate certificate;
+    private final CountDownLatch released = new CountDownLatch(1);
+    private final AtomicInteger pieces = new AtomicInteger();
+    private final Backend backend = new Backend(this::answer);
+    private Stage stage;
+    private StreamClient client;
+
+    @BeforeAll
+    static void make() throws Exception {
+        PemFiles files = PemFiles.make(made, "portal");
+        certificate = ListenerCertificate.open(files.certificate(), files.key(), InstantSource.system());
+    }
+
+    @AfterAll
+    static void forget() {
+        certificate.close();
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        released.countDown();
+        if (client != null) client.close();
+        stage.close();
+        backend.close();
+    }
+
+    private boolean answer(Backend.Seen request, InputStream in, OutputStream out)
+            throws IOException, InterruptedException {
+        String path = request.line().split(" ")[1];
+        if (path.equals("/held")) released.await();
+        String answer = switch (path) {
+            case "/large" -> ok("", LARGE);
+            case "/echo" -> ok("", request.bodyText());
+            case "/head" -> "HTTP/1.1 200 OK\r\nContent-Length: 7\r\n\r\n";
+            case "/none" -> "HTTP/1.1 204 No Content\r\nContent-Length: 7\r\nKeep-Alive: timeout=5\r\n\r\n";
+            case "/hints" -> "HTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\n".repeat(20) + ok("", "late");
+            case "/fields" -> ok("X-Long: " + "v".repeat(20_000) + "\r\n", "");
+            case "/chunks" ->
+                "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nab\r\n1;x\r\nc\r\n0\r\nA: b\r\n\r\n";
+            case "/close" -> "HTTP/1.0 200 OK\r\n\r\nto the end";
+            case "/cut" -> "HTTP/1.1 200 OK\r\nContent-Length: 7\r\n\r\ncut";
+            case "/events", "/endless" -> "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\n:\n\n";
+            case "/page" -> ok("Content-Type: text/html\r\n", "<html><head></head>" + scripts() + "</html>");
+            default ->
+                path.endsWith(".js")
+                        ? ok("Content-Type: text/javascript\r\n", "window.loaded = (window.loaded || 0) + 1")
+                        : ok("", path);
+        };
+        out.write(answer.getBytes(ISO_8859_1));
+        if (path.equals("/events")) released.await();
+        while (path.equals("/endless") && pieces.incrementAndGet() < ENDLESS_PIECES) out.write(new byte[64 * 1024]);
+        return !List.of("/close", "/cut", "/events", "/endless").contains(path);
+    }
+
+    private static String ok(String fields, String body) {
+        return "HTTP/1.1 200 OK\r\n" + fields + "Content-Length: " + body.length() + "\r\n\r\n" + body;
+    }
+
+    private static String scripts() {
+        return IntStream.range(0, FILES)
+                .mapToObj(i -> "<script src=" + i + ".js></script>")
+                .collect(Collectors.joining());
+    }
+
+    @Test
+    void a_workload_gets_one_head_of_http_1_with_the_cookies_joined_and_the_identity_made_anew() throws Exception {
+        connect();
+        Stream stream = get("/a?b=c", "cookie", "x=1", "cookie", "y=2", "x-forwarded-proto", "ftp", "te", "trailers");
+        assertThat(stream.body()).isEqualTo("/a?b=c");
+        Backend.Seen seen = backend.last();
+        assertThat(seen.line()).isEqualTo("GET /a?b=c HTTP/1.1");
+        assertThat(seen.header("Host")).contains(stage.origin(ADAS));
+        assertThat(seen.header("Cookie")).contains("x=1; y=2");
+        assertThat(seen.header("X-Forwarded-Proto")).contains("https");
+        assertThat(seen.head()).doesNotContain("carrel_user", "ftp", "trailers", "chunked");
+    }
+
+    @Test
+    void websockets_are_not_offered() throws Exception {
+        connect();
+        client.sync();
+        assertThat(client.settings)
+                .containsEntry((int) Http2CodecUtil.SETTINGS_MAX_CONCURRENT_STREAMS, ServerConnection.STREAMS)
+                .doesNotContainKey((int) Http2CodecUtil.SETTINGS_ENABLE_CONNECT_PROTOCOL);
+    }
+
+    @Test
+    void answers_of_every_shape_arrive() throws Exception {
+        connect();
+        assertThat(get("/large").body()).isEqualTo(LARGE);
+        assertThat(get("/chunks").body()).isEqualTo("abc");
+        assertThat(get("/chunks").header("transfer-encoding")).isEmpty();
+        assertThat(get("/close").body()).isEqualTo("to the end");
+        assertThat(get("/fields").header("x-long")).contains("v".repeat(20_000));
+        assertThat(get("/none").header("content-length")).isEmpty();
+        assertThat(client.open(true, request("HEAD", "/head")).header("content-length"))
+                .contains("7");
+        assertThat(get("/page", "sec-fetch-dest", "document").body())
+                .startsWith("<html><head><script defer src=\"/.carrel/bar.js\">")
+                .endsWith("</html>");
+    }
+
+    @Test
+    void interim_answers_pass_up_to_their_bound() throws Exception {
+        connect();
+        Stream stream = get("/hints");
+        assertThat(stream.body()).isEqualTo("late");
+        assertThat(stream.heads).hasSize(17);
+        assertThat(stream.heads.getFirst().status()).hasToString("103");
+    }
+
+    @Test
+    void an_answer_that_breaks_off_resets_its_stream_alone() throws Exception {
+        connect();
+        assertThat(get("/cut").reset()).isEqualTo(INTERNAL_ERROR);
+        assertThat(get("/next").body()).isEqualTo("/next");
+    }
+
+    @Test
+    void a_real_client_uploads_with_and_without_a_length_to_a_session_and_to_a_page() throws Exception {
+        open(Limits.DEFAULT);
+        stage.withPortal(request ->
+                Answer.text(200, new String(request.body(1 << 21).readAllBytes(), ISO_8859_1)));
+        byte[] large = LARGE.getBytes(ISO_8859_1);
+        try (HttpClient java =
+                HttpClient.newBuilder().sslContext(Trusting.context()).build()) {
+            for (String path : List.of("/s/" + ADAS + "/echo", "/upload"))
+                for (HttpRequest.BodyPublisher body : List.of(
+                        HttpRequest.BodyPublishers.ofByteArray(large),
+                        HttpRequest.BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(large)))) {
+                    URI uri = URI.create(
+                            "https://127.0.0.1:" + stage.gateway().address().getPort() + path);
+                    HttpRequest request = HttpRequest.newBuilder(uri)
+                            .header("Authorization", "Bearer ada")
+                            .expectContinue(path.equals("/upload"))
+                            .timeout(Duration.ofSeconds(30))
+                            .POST(body)
+                            .build();
+                    HttpResponse<String> answer = java.send(request, HttpResponse.BodyHandlers.ofString());
+                    assertThat(answer.version()).isEqualTo(HttpClient.Version.HTTP_2);
+                    assertThat(answer.body()).isEqualTo(LARGE);
+                }
+        }
+    }
+
+    @Test
+    void what_could_become_more_than_one_request_reaches_nobody() throws Exception {
+        connect();
+        String host = stage.origin(ADAS);
+        List<List<String>> malformed = List.of(
+                request("GET", "/", "a", "b\r\nremote-user: ben"),
+                request("GET", "/", "a", "b\nc: d"),
+                request("GET", "/", "a", "b\0"),
+                request("GET", "/", "a", " b"),
+                request("GET", "/", "cookie", "a=b\r\n\r\nGET /second HTTP/1.1"),
+                request("GET", "/", "a: b\r\nc", "d"),
+                request("GET", "/", "a:b", "c"),
+                request("GET", "/", "Upper", "c"),
+                request("GET", "/", "", "c"),
+                request("GET", "/", "transfer-encoding", "chunked"),
+                request("GET", "/", "connection", "upgrade"),
+                request("GET", "/", "upgrade", "websocket"),
+                request("GET", "/", "te", "gzip"),
+                request("GET", "/", "host", stage.origin(BENS)),
+                request("GET", "/", "content-length", "5"),
+                request("GET", "/", ":path", "/second"),
+                request("GET", "/a HTTP/1.1\r\nHost: " + host + "\r\n\r\nGET /second"),
+                request("GET", "/a b"),
+                request("GET", "https://" + host + "/"),
+                request("GET", ""),
+                request("GET /a", "/"),
+                List.of(":method", "GET", ":scheme", "https", ":authority", host),
+                List.of(":method", "GET", ":scheme", "https", ":authority", host, ":path", "/", ":path", "/"),
+                List.of(":method", "CONNECT", ":protocol", "websocket", ":scheme", "https", ":path", "/"));
+        for (List<String> fields : malformed) {
+            Stream stream = client.open(true, fields);
+            client.sync();
+            assertThat(backend.connections()).as("%s", fields).isZero();
+            assertThat(stream.reset()).as("%s", fields).isEqualTo(PROTOCOL_ERROR);
+        }
+        assertThat(stage.admissions()).isZero();
+        assertThat(get("/sound").status()).isEqualTo(200);
+    }
+
+    @Test
+    void what_is_refused_in_http_1_is_refused_alike_and_the_connection_goes_on() throws Exception {
+        connect();
+        assertThat(get("/a/../b").status()).isEqualTo(400);
+        assertThat(get("/", "transfer_encoding", "chunked").status()).isEqualTo(400);
+        assertThat(get("/", "content-length", "0", "content-length", "0").status())
+                .isEqualTo(400);
+        assertThat(get("/", "a", "b\1").status()).isEqualTo(400);
+        assertThat(get("/", "a", "b".repeat(33_000)).status()).isEqualTo(431);
+        assertThat(get("/", "a", "b".repeat(40_000)).status()).isEqualTo(431);
+        assertThat(client.open(true, request("TRACE", "/")).status()).isEqualTo(405);
+        assertThat(client.open(true, List.of(":method", "CONNECT", ":authority", stage.portal()))
+                        .status())
+                .isEqualTo(405);
+        assertThat(client.open(true, to("other.test", "GET", "/")).status()).isEqualTo(421);
+        assertThat(backend.connections()).isZero();
+        assertThat(get("/sound").status()).isEqualTo(200);
+    }
+
+    @Test
+    void a_body_that_differs_from_its_length_resets_the_stream_and_no_byte_too_many_passes() throws Exception {
+        connect();
+        Stream longer = post("/echo", "content-length", "4").send("ab", false);
+        Await.until(() -> backend.rawBytes().endsWith("ab"));
+        assertThat(longer.send("cdGET /second HTTP/1.1\r\n\r\n", false).reset()).isEqualTo(PROTOCOL_ERROR);
+        assertThat(post("/echo", "content-length", "4").send("abc", true).reset())
+                .isEqualTo(PROTOCOL_ERROR);
+        post("/echo", "content-length", "0").send("GET /second", true);
+        assertThat(get("/sound").status()).isEqualTo(200);
+        assertThat(backend.rawBytes()).doesNotContain("second");
+    }
+
+    @Test
+    void trailers_end_a_body_and_are_dropped() throws Exception {
+        connect();
+        Stream stream = post("/echo").send("ab", false);
+        client.headers(stream.id, true, List.of("remote-user", "ben"));
+        assertThat(stream.body()).isEqualTo("ab");
+        assertThat(backend.rawBytes()).doesNotContain("ben");
+    }
+
+    @Test
+    void each_host_on_a_connection_has_its_own_session_and_proof() throws Exception {
+        connect();
+        try (Backend bens = Backend.answering(request -> ok("", "ben's"))) {
+            stage.with(BENS, "ben", bens);
+            assertThat(get("/hers").body()).isEqualTo("/hers");
+            int identified = stage.identifications();
+            assertThat(client.open(true, to(stage.origin(BENS), "GET", "/", "cookie", "carrel_user=ada"))
+                            .status())
+                    .isEqualTo(404);
+            assertThat(stage.identifications())
+                    .as("the same cookie, for another origin")
+                    .isGreaterThan(identified);
+            assertThat(client.open(true, to(stage.origin(BENS), "GET", "/", "cookie", "carrel_user=ben"))
+                            .body())
+                    .isEqualTo("ben's");
+            assertThat(client.open(true, to(stage.origin(ADAS), "GET", "/")).status())
+                    .isEqualTo(401);
+            assertThat(client.open(true, to(stage.portal(), "GET", "/x")).body())
+                    .isEqualTo("portal /x\n");
+            assertThat(bens.seen()).hasSize(1);
+        }
+    }
+
+    @Test
+    void a_download_that_is_not_taken_stops_its_workload_and_holds_up_nobody() throws Exception {
+        connect();
+        Stream download = get("/endless").withhold();
+        client.await(() -> download.received() == WINDOW);
+        Await.quiet(pieces::get);
+        assertThat(pieces.get()).isLessThan(ENDLESS_PIECES / 2);
+        assertThat(get("/large").body()).isEqualTo(LARGE);
+        assertThat(download.received()).isEqualTo(WINDOW);
+        download.take();
+        client.await(() -> download.received() > 1 << 20);
+        download.cancel();
+        Await.until(() -> stage.longConnections() == 0);
+    }
+
+    @Test
+    void many_answers_that_are_not_taken_hold_up_nobody_and_arrive_whole() throws Exception {
+        connect();
+        List<Stream> downloads = new ArrayList<>();
+        for (int i = 0; i < 6; i++) downloads.add(get("/large").withhold());
+        client.await(() -> downloads.stream().allMatch(download -> download.received() == WINDOW));
+        assertThat(get("/large").body()).isEqualTo(LARGE);
+        for (Stream download : downloads) download.take();
+        for (Stream download : downloads) assertThat(download.body()).isEqualTo(LARGE);
+    }
+
+    @Test
+    void an_upload_that_is_not_taken_gets_no_more_window_and_may_not_exceed_it() throws Exception {
+        connect();
+        stage.gatedBy(gate -> request -> {
+            released.await();
+            return gate.admit(request);
+        });
+        Stream upload = post("/echo").send(new byte[WINDOW], false);
+        assertThat(client.open(true, to(stage.portal(), "GET", "/x")).status()).isEqualTo(200);
+        assertThat(upload.window()).isZero();
+        client.frame(Http2FrameTypes.DATA, 0, upload.id, new byte[1]);
+        assertThat(upload.reset()).isEqualTo(FLOW_CONTROL_ERROR);
+    }
+
+    @Test
+    void slow_answers_hold_up_no_other() throws Exception {
+        connect();
+        for (int i = 0; i < 20; i++) get("/held");
+        assertThat(get("/quick").body()).isEqualTo("/quick");
+    }
+
+    @Test
+    void requests_beyond_the_connections_to_a_session_wait_for_one() throws Exception {
+        connect(counts(4_096, 100_000, 1_000, 2));
+        List<Stream> streams = new ArrayList<>();
+        for (int i = 0; i < 100; i++) streams.add(i % 10 == 0 ? post("/held").send("x", true) : get("/held"));
+        Await.until(() -> backend.seen().size() == 2);
+        released.countDown();
+        for (Stream stream : streams) assertThat(stream.status()).isEqualTo(200);
+    }
+
+    @Test
+    void a_busy_workload_with_one_thread_and_a_small_backlog_answers_all(@TempDir Path directory) throws Exception {
+        connect();
+        Path socket = directory.resolve("s");
+        try (ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            listener.bind(UnixDomainSocketAddress.of(socket), 1);
+            stage.with(ADAS, "ada", new Endpoint.Unix(socket.toString()), ProxyRules.PLAIN, List.of());
+            List<Stream> streams = new ArrayList<>();
+            for (int i = 0; i < FILES; i++) streams.add(get("/" + i));
+            // busy for longer than a connection is tried for
+            for (int i = 0; i < 3; i++) Await.quiet(() -> stage.hindered().size());
+            assertThat(stage.hindered()).isEmpty();
+            Thread.ofVirtual().start(() -> answerOneByOne(listener));
+            for (Stream stream : streams) assertThat(stream.body()).isEqualTo("one by one");
+        }
+    }
+
+    private static void answerOneByOne(ServerSocketChannel listener) {
+        while (listener.isOpen())
+            try (SocketChannel one = listener.accept()) {
+                Backend.head(Channels.newInputStream(one));
+                Channels.newOutputStream(one).write("HTTP/1.0 200 OK\r\n\r\none by one".getBytes(ISO_8859_1));
+            } catch (IOException closed) {
+                // the end
+            }
+    }
+
+    @Test
+    void the_pages_of_one_connection_wait_for_threads() throws Exception {
+        connect(counts(4_096, 100_000, 99, 256));
+        stage.withPortal(request -> {
+            released.await();
+            return Answer.text(200, "page");
+        });
+        List<Stream> streams = new ArrayList<>();
+        client.cork();
+        for (int i = 0; i < 100; i++) streams.add(client.open(true, to(stage.portal(), "GET", "/" + i)));
+        client.sync();
+        released.countDown();
+        for (Stream stream : streams) assertThat(stream.status()).isEqualTo(200);
+    }
+
+    @Test
+    void streams_count_against_the_limit_of_their_address() throws Exception {
+        connect(counts(2, 100_000, 1_000, 256));
+        List<Stream> streams = new ArrayList<>();
+        for (int i = 0; i < 5; i++) streams.add(get("/held"));
+        assertThat(post("/echo").reset()).isEqualTo(REFUSED_STREAM);
+        Await.until(() -> backend.seen().size() >= 3);
+        Await.quiet(() -> backend.seen().size());
+        assertThat(backend.seen()).hasSize(3);
+        released.countDown();
+        for (Stream stream : streams) assertThat(stream.status()).isEqualTo(200);
+    }
+
+    @Test
+    void the_places_of_streams_are_free_again_when_their_connection_is_gone() throws Exception {
+        connect(counts(1, 100_000, 1_000, 256));
+        get("/held");
+        get("/held");
+        Await.until(() -> backend.seen().size() == 2);
+        client.close();
+        Await.until(() -> stage.gateway().connections() == 0);
+        client = new StreamClient(stage.gateway().address());
+        get("/held");
+        assertThat(get("/beside").body()).isEqualTo("/beside");
+    }
+
+    @Test
+    void a_stream_too_many_is_refused() throws Exception {
+        connect(counts(4_096, 100_000, 1_000, 2));
+        for (int i = 0; i < ServerConnection.STREAMS; i++) get("/held");
+        assertThat(get("/held").reset()).isEqualTo(REFUSED_STREAM);
+    }
+
+    @Test
+    void who_resets_stream_after_stream_is_hung_up_on() throws Exception {
+        connect();
+        get("/lease").status();
+        client.cork();
+        for (int i = 0; i < ServerConnection.WASTE_BURST * 3 / 2; i++) {
+            if (i % 2 == 0) get("/held").cancel();
+            else get("/held", "Upper", "case");
+        }
+        assertThat(client.readToEnd().why()).isEqualTo(ENHANCE_YOUR_CALM);
+    }
+
+    @Test
+    void who_is_refused_again_and_again_is_hung_up_on() throws Exception {
+        connect();
+        for (int i = 0; i < 2 * ServerConnection.WASTE_BURST && stage.metrics().refusals(Refusal.LIMIT) == 0; i++)
+            client.open(true, to("other.test", "HEAD", "/"));
+        assertThat(client.readToEnd().why()).isEqualTo(ENHANCE_YOUR_CALM);
+    }
+
+    @Test
+    void a_few_bytes_that_unpack_to_a_large_head_end_the_connection() throws Exception {
+        connect();
+        // a field `a` of 3,967 bytes enters the table, and is named seven times. Source: RFC 7541 6.1 and 6.2.1
+        ByteBuffer block = ByteBuffer.allocate(6 + 3967 + 7)
+                .put(new byte[] {0x40, 1, 'a', 127, (byte) 0x80, 30})
+                .put("b".repeat(3967).getBytes(ISO_8859_1));
+        while (block.hasRemaining()) block.put((byte) (0x80 | 62));
+        client.frame(Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, 1, block.array());
+        assertThat(client.readToEnd().why()).isEqualTo(ENHANCE_YOUR_CALM);
+    }
+
+    @Test
+    void a_stream_that_gets_no_place_is_told_so_at_last() throws Exception {
+        Duration minute = Duration.ofMinutes(1);
+        Limits.Silences silences = new Limits.Silences(
+                Duration.ofSeconds(3), minute, minute, minute, minute, minute, minute, minute, minute);
+        connect(new Limits(Limits.Sizes.DEFAULT, counts(1, 100_000, 1_000, 256).counts(), silences));
+        get("/held");
+        get("/held");
+        assertThat(get("/held").status()).isEqualTo(503);
+    }
+
+    @Test
+    void fields_without_an_end_end_the_connection() throws Exception {
+        open(Limits.DEFAULT);
+        for (int bytes : new int[] {0, 16 * 1024}) {
+            try (StreamClient endless = new StreamClient(stage.gateway().address())) {
+                endless.cork();
+                endless.frame(Http2FrameTypes.HEADERS, 0, 1, new byte[0]);
+                for (int i = 0; i < (bytes == 0 ? 100 : 4); i++)
+                    endless.frame(Http2FrameTypes.CONTINUATION, 0, 1, new byte[bytes]);
+                assertThat(endless.readToEnd().why()).isNotEqualTo(NO_ERROR);
+            }
+        }
+    }
+
+    @Test
+    void silence_ends_a_body_a_download_and_at_last_the_connection() throws Exception {
+        connect(impatient(Duration.ofSeconds(1)));
+        Stream download = get("/endless").withhold();
+        Stream upload = post("/echo", "content-length", "4");
+        assertThat(upload.status()).isEqualTo(408);
+        assertThat(download.reset()).isEqualTo(INTERNAL_ERROR);
+        assertThat(client.readToEnd()).isEqualTo(new GoAway(upload.id, NO_ERROR));
+    }
+
+    @Test
+    void a_sign_out_ends_that_user_s_streams_and_no_others() throws Exception {
+        connect();
+        stage.with(BENS, "ben", backend).withPortal(request -> new Answer.Events(new Silence()));
+        Stream hers = get("/events");
+        Stream page = client.open(true, to(stage.portal(), "GET", "/", "cookie", "carrel_user=ada"));
+        Stream his = client.open(true, to(stage.origin(BENS), "GET", "/events", "cookie", "carrel_user=ben"));
+        client.await(() -> hers.received() > 0 && his.received() > 0 && !page.heads.isEmpty());
+        stage.signOut("ada");
+        assertThat(hers.reset()).isEqualTo(INTERNAL_ERROR);
+        assertThat(page.body()).endsWith("event: out\ndata: {}\n\n");
+        assertThat(get("/again").status()).isEqualTo(401);
+        released.countDown();
+        assertThat(his.body()).isEqualTo(":\n\n");
+    }
+
+    @Test
+    void a_gateway_that_closes_says_so_lets_answers_end_and_cuts_the_endless() throws Exception {
+        connect();
+        Stream events = get("/events");
+        Stream held = get("/held");
+        client.await(() -> events.received() > 0);
+        CompletableFuture<Void> closed =
+                CompletableFuture.runAsync(() -> stage.gateway().close(Duration.ofMinutes(1)));
+        client.await(() -> client.goAways.contains(new GoAway(held.id, NO_ERROR)));
+        assertThat(get("/late").reset()).isEqualTo(REFUSED_STREAM);
+        assertThat(events.reset()).isEqualTo(INTERNAL_ERROR);
+        released.countDown();
+        assertThat(held.body()).isEqualTo("/held");
+        client.readToEnd();
+        client.close();
+        closed.get(30, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void a_gateway_that_leaves_says_so_and_stays_for_what_is_under_way() throws Exception {
+        connect();
+        Stream held = get("/held");
+        Await.until(() -> backend.seen().size() == 1);
+        Departure departure = stage.gateway().leave();
+        departure.listeners().forEach(Listening::close);
+        departure.sweep();
+        assertThat(departure.staying()).hasSize(1);
+        assertThat(departure.parcels()).isEmpty();
+        client.await(() -> client.goAways.contains(new GoAway(held.id, NO_ERROR)));
+        released.countDown();
+        assertThat(held.body()).isEqualTo("/held");
+        client.readToEnd();
+        client.close();
+        Await.until(() -> departure.connections() == 0);
+    }
+
+    @Test
+    void a_connection_ends_after_its_number_of_requests_without_losing_those_on_their_way() throws Exception {
+        connect(counts(4_096, 2, 1_000, 256));
+        client.cork();
+        List<Stream> streams = List.of(get("/1"), get("/2"), get("/3"));
+        for (Stream stream : streams) assertThat(stream.status()).isEqualTo(200);
+        assertThat(client.readToEnd()).isEqualTo(new GoAway(streams.getLast().id, NO_ERROR));
+    }
+
+    @Test
+    void who_vanishes_leaves_nothing_behind() throws Exception {
+        connect();
+        Stream download = get("/endless").withhold();
+        post("/echo").send("ab", false);
+        client.await(() -> download.received() == WINDOW);
+        client.close();
+        Await.until(() -> stage.gateway().connections() == 0 && backend.openConnections() == 0);
+    }
+
+    @Test
+    @Needs(Needs.Thing.CHROMIUM)
+    void a_browser_loads_a_page_with_fifty_files_over_one_connection() throws Exception {
+        open(Limits.DEFAULT);
+        String origin = "https://" + stage.origin(ADAS);
+        try (Playwright playwright = Chromium.playwright();
+                Browser browser = Chromium.launch(playwright);
+                BrowserContext context =
+                        browser.newContext(new Browser.NewContextOptions().setIgnoreHTTPSErrors(true))) {
+            context.addCookies(List.of(new Cookie("carrel_user", "ada").setUrl(origin)));
+            Page page = context.newPage();
+            page.navigate(origin + "/page");
+            assertThat(page.evaluate("window.loaded")).isEqualTo(FILES);
+            // a file that opened a connection of its own would have taken time for that
+            assertThat(page.evaluate("""
+                    performance.getEntriesByType('resource').filter(file => /\\d\\.js$/.test(file.name)
+                        && file.nextHopProtocol === 'h2' && file.connectStart === file.connectEnd).length""")).isEqualTo(FILES);
+        }
+    }
+
+    private static final class Silence implements Feed<Answer.Event> {
+        private final CountDownLatch closed = new CountDownLatch(1);
+
+        @Override
+        public Optional<Answer.Event> next(Duration patience) throws InterruptedException {
+            closed.await();
+            return Optional.empty();
+        }
+
+        @Override
+        public boolean ended() {
+            return closed.getCount() == 0;
+        }
+
+        @Override
+        public void close() {
+            closed.countDown();
+        }
+    }
+
+    private void open(Limits limits) throws IOException {
+        stage = new Stage(Stage.settings(limits).with(certificate::context)).with(ADAS, "ada", backend);
+    }
+
+    private void connect() throws IOException {
+        connect(Limits.DEFAULT);
+    }
+
+    private void connect(Limits limits) throws IOException {
+        open(limits);
+        client = new StreamClient(stage.gateway().address());
+    }
+
+    private static Limits counts(int perAddress, int requests, int pages, int upstream) {
+        Limits.Counts counts = new Limits.Counts(32_768, perAddress, requests, pages, 8_192, upstream, upstream);
+        return new Limits(Limits.Sizes.DEFAULT, counts, Limits.Silences.DEFAULT);
+    }
+
+    /// @param silence of a body, a download, a connection
+    private static Limits impatient(Duration silence) {
+        Duration minute = Duration.ofMinutes(1);
+        return new Limits(
+                Limits.Sizes.DEFAULT,
+                Limits.Counts.DEFAULT,
+                new Limits.Silences(
+                        minute, silence, silence.multipliedBy(5), minute, minute, minute, silence, minute, minute));
+    }
+
+    private Stream get(String path, String... fields) throws IOException {
+        return client.open(true, request("GET", path, fields));
+    }
+
+    private Stream post(String path, String... fields) throws IOException {
+        List<String> request = request("POST", path, fields);
+        request.addAll(List.of("origin", "https://" + stage.origin(ADAS)));
+        return client.open(false, request);
+    }
+
+    /// of ada, to her session
+    private List<String> request(String method, String path, String... fields) {
+        List<String> request = to(stage.origin(ADAS), method, path, "cookie", "carrel_user=ada");
+        request.addAll(List.of(fields));
+        return request;
+    }
+
+    private static List<String> to(String authority, String method, String path, String... fields) {
+        List<String> request =
+                new ArrayList<>(List.of(":method", method, ":scheme", "https", ":authority", authority, ":path", path));
+        request.addAll(List.of(fields));
+        return request;
+    }
+}

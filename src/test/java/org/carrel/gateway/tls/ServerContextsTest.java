@@ -1,0 +1,37 @@
+package org.carrel.gateway.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.handler.ssl.OpenSslContext;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import org.carrel.gateway.Limits;
+import org.carrel.gateway.support.RawClient;
+import org.carrel.gateway.support.Stage;
+import org.carrel.support.PemFiles;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ServerContextsTest {
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @CsvSource({"-keyalg RSA -keysize 2048, true", "-keyalg EC -groupname secp384r1, true", "-keyalg Ed25519, false"})
+    void every_kind_of_key_serves_both_versions(String key, boolean byBoringSsl) throws Exception {
+        PemFiles files = PemFiles.make(directory, "portal", key.split(" "));
+        try (ListenerCertificate certificate =
+                        ListenerCertificate.open(files.certificate(), files.key(), InstantSource.system());
+                Stage stage = new Stage(Stage.settings(Limits.DEFAULT).with(certificate::context))) {
+            assertThat(certificate.context() instanceof OpenSslContext).isEqualTo(byBoringSsl);
+            for (String version : List.of("TLSv1.3", "TLSv1.2"))
+                try (RawClient client = RawClient.encrypted(stage.gateway().address(), List.of(version))) {
+                    assertThat(client.exchange("GET / HTTP/1.1\r\nHost: " + stage.portal() + "\r\n\r\n")
+                                    .status())
+                            .isEqualTo(200);
+                }
+        }
+    }
+}
