@@ -28,6 +28,7 @@ import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.launch.Launcher;
 import org.carrel.port.AppCatalog;
+import org.carrel.port.Cadence;
 import org.carrel.port.Troubles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -172,6 +173,7 @@ public final class AppSources implements AppCatalog, Troubles, AutoCloseable {
     }
 
     private void run() {
+        Cadence cadence = new Cadence();
         try {
             while (!Thread.currentThread().isInterrupted()) {
                 try {
@@ -183,7 +185,7 @@ public final class AppSources implements AppCatalog, Troubles, AutoCloseable {
                 } catch (RuntimeException broken) {
                     log.error("sources could not be looked after", broken);
                 }
-                Thread.sleep(LOOK_EVERY);
+                cadence.sleep(LOOK_EVERY);
             }
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();

@@ -15,15 +15,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.carrel.domain.node.NodeAnswer;
 import org.carrel.domain.node.NodeEffect;
 import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.node.NodeState;
-import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
+import org.carrel.port.Cadence;
 import org.carrel.port.NodeFacts;
 import org.carrel.port.Sample;
+import org.carrel.port.SessionTable;
 import org.carrel.port.View;
 import org.carrel.port.ViewBoard;
 import org.slf4j.Logger;
@@ -121,11 +121,12 @@ final class Authority implements AutoCloseable {
     }
 
     private void run() {
+        Cadence cadence = new Cadence();
         List<Mail> batch = new ArrayList<>();
         List<Due> due = new ArrayList<>();
         while (!closed) {
             try {
-                Mail first = mail.poll(untilTick().toMillis(), TimeUnit.MILLISECONDS);
+                Mail first = mail.poll(untilTick(cadence).toNanos(), TimeUnit.NANOSECONDS);
                 batch.add(first != null ? first : new Mail(new NodeEvent.Tick(), new CompletableFuture<>()));
                 mail.drainTo(batch);
             } catch (InterruptedException e) {
@@ -140,8 +141,8 @@ final class Authority implements AutoCloseable {
         }
     }
 
-    private Duration untilTick() {
-        return state.sessions().stream().anyMatch(session -> session.state().isLive()) ? TICK : REST;
+    private Duration untilTick(Cadence cadence) {
+        return state.sessions().stream().anyMatch(session -> session.state().isLive()) ? TICK : cadence.pause(REST);
     }
 
     private void decide(Mail letter, List<Due> due) {
@@ -164,12 +165,11 @@ final class Authority implements AutoCloseable {
 
     private void publish() {
         View shown = board.current();
-        Map<SessionId, Session> sessions =
-                state.sessions().stream().collect(Collectors.toUnmodifiableMap(Session::id, session -> session));
+        SessionTable sessions = shown.table().withOnly(state.sessions());
         refresh = false; // before the facts are read: what comes later is shown by the next one
         NodeFacts node = facts.apply(state);
         boolean news = shown == View.EMPTY
-                || !shown.sessions().equals(sessions)
+                || sessions != shown.table()
                 || shown.nodes().stream()
                         .anyMatch(other -> other.draining() != node.draining()
                                 || !other.metadata().equals(node.metadata()));

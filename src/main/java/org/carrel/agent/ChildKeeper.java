@@ -16,11 +16,13 @@ import org.carrel.domain.app.FrontRules;
 import org.carrel.domain.app.Service;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
+import org.carrel.http.Feed;
 import org.carrel.launch.Forks;
 import org.carrel.launch.Forks.Child;
 import org.carrel.launch.Forks.Connection;
 import org.carrel.port.AppCatalog;
 import org.carrel.port.FrontClient;
+import org.carrel.port.View;
 import org.carrel.port.Views;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +34,9 @@ public final class ChildKeeper implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ChildKeeper.class);
 
     private static final Duration LOOK_EVERY = Duration.ofMillis(500);
+    /// while nothing runs that forks: a new view ends it
+    private static final Duration REST = Duration.ofMinutes(1);
+
     private static final Duration SWEEP_EVERY = Duration.ofSeconds(5);
     /// @param since when it was first seen that its client is gone; empty while it isn't
     private record Known(Optional<FrontClient> client, Optional<Long> since) {}
@@ -76,8 +81,8 @@ public final class ChildKeeper implements AutoCloseable {
 
     private void run() {
         long swept = System.nanoTime();
-        try {
-            while (true) {
+        try (Feed<View> news = views.follow()) {
+            while (!news.ended()) {
                 Thread.sleep(LOOK_EVERY);
                 try {
                     List<Forking> copies = Forking.all(agentParts, views);
@@ -86,6 +91,7 @@ public final class ChildKeeper implements AutoCloseable {
                         sweep(copies);
                         swept = System.nanoTime();
                     }
+                    if (copies.isEmpty()) news.next(REST);
                 } catch (RuntimeException broken) {
                     log.error("children could not be looked after", broken);
                 }

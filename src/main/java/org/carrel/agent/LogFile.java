@@ -10,6 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -40,7 +41,7 @@ record LogFile(Path file, Path copies, long most, int keep) {
     /// Rotates when it has grown too long. What is written between the copy and the truncation is lost.
     /// @return whether it did
     boolean rotate() throws IOException {
-        if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) || Files.size(file) <= most) return false;
+        if (!isTooLong()) return false;
         try {
             if (keep > 0) {
                 for (int i = keep - 1; i >= 1; i--) shift(i, i + 1);
@@ -53,6 +54,15 @@ record LogFile(Path file, Path copies, long most, int keep) {
             }
         }
         return true;
+    }
+
+    private boolean isTooLong() {
+        try {
+            BasicFileAttributes it = Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            return it.isRegularFile() && it.size() > most;
+        } catch (IOException none) {
+            return false;
+        }
     }
 
     private void shift(int from, int to) throws IOException {

@@ -6,6 +6,7 @@ import java.util.List;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.http.Feed;
+import org.carrel.port.Cadence;
 import org.carrel.port.View;
 import org.carrel.port.Views;
 import org.slf4j.Logger;
@@ -16,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /// be written within `SOON`, besides the copies kept.
 final class LogRotation implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LogRotation.class);
-    /// two system calls for each session
+    /// a system call for each session
     private static final Duration USUALLY = Duration.ofMillis(250);
 
     /// while nothing lives; a session that comes ends it
@@ -39,6 +40,7 @@ final class LogRotation implements AutoCloseable {
     }
 
     private void run() {
+        Cadence cadence = new Cadence();
         try (Feed<View> news = views.follow()) {
             while (!news.ended()) {
                 boolean flooded = false;
@@ -47,7 +49,7 @@ final class LogRotation implements AutoCloseable {
                         .toList();
                 for (Session session : live)
                     if (agentParts.runtimes().containsKey(session.id())) flooded |= rotate(session.id());
-                if (live.isEmpty()) news.next(REST);
+                if (live.isEmpty()) news.next(cadence.pause(REST));
                 else Thread.sleep(flooded ? SOON : USUALLY);
             }
         } catch (InterruptedException e) {

@@ -31,6 +31,7 @@ import org.carrel.kind.KindDriver.Plan;
 import org.carrel.kind.KindDriver.Site;
 import org.carrel.port.AppCatalog;
 import org.carrel.port.Begun;
+import org.carrel.port.Cadence;
 import org.carrel.port.NodeFacts;
 import org.carrel.port.Troubles;
 import org.carrel.port.Views;
@@ -160,6 +161,7 @@ final class ParentKeeper implements Troubles, AutoCloseable {
     // ---- keeping them
 
     private void run(Node node) {
+        Cadence cadence = new Cadence();
         try {
             while (!Thread.currentThread().isInterrupted()) {
                 boolean any = false;
@@ -168,7 +170,7 @@ final class ParentKeeper implements Troubles, AutoCloseable {
                 } catch (RuntimeException broken) {
                     log.error("parents could not be looked after", broken);
                 }
-                Thread.sleep(any ? LOOK_EVERY : REST);
+                Thread.sleep(any ? LOOK_EVERY : cadence.pause(REST));
             }
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();

@@ -29,6 +29,7 @@ import org.carrel.http.Feed;
 import org.carrel.http.RequestId;
 import org.carrel.port.AppCatalog;
 import org.carrel.port.Begun;
+import org.carrel.port.Cadence;
 import org.carrel.port.ServiceStatus;
 import org.carrel.port.ServiceStatus.State;
 import org.carrel.port.View;
@@ -82,6 +83,7 @@ final class ServiceKeeper implements AutoCloseable {
     }
 
     private void run() {
+        Cadence cadence = new Cadence();
         try (Feed<View> views = agent.follow()) {
             while (!views.ended()) {
                 try {
@@ -89,7 +91,7 @@ final class ServiceKeeper implements AutoCloseable {
                 } catch (RuntimeException broken) {
                     log.error("services could not be looked after", broken);
                 }
-                views.next(copies.isEmpty() ? REST : LOOK_EVERY);
+                views.next(copies.isEmpty() ? cadence.pause(REST) : LOOK_EVERY);
             }
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();

@@ -31,6 +31,7 @@ import org.carrel.domain.session.Workload;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.Visitor;
+import org.carrel.http.Feed;
 import org.carrel.kind.KindDriver;
 import org.carrel.launch.Launcher;
 import org.carrel.launch.Launcher.Activity;
@@ -38,6 +39,7 @@ import org.carrel.launch.Launcher.Life;
 import org.carrel.launch.Launcher.Usage;
 import org.carrel.port.AppCatalog;
 import org.carrel.port.Sample;
+import org.carrel.port.View;
 import org.carrel.port.Views;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,8 +99,8 @@ final class SessionMonitor implements AutoCloseable {
                 ? agentParts.settings().sampleInterval()
                 : LOOK_EVERY;
         long nextSample = System.nanoTime();
-        try {
-            while (!Thread.currentThread().isInterrupted()) {
+        try (Feed<View> news = views.follow()) {
+            while (!news.ended()) {
                 try {
                     look();
                     if (System.nanoTime() >= nextSample) {
@@ -111,10 +113,17 @@ final class SessionMonitor implements AutoCloseable {
                     log.error("observation failed", e);
                 }
                 Thread.sleep(pause);
+                if (isVacant()) news.next(Duration.ofNanos(nextSample - System.nanoTime()));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /// Then there is nothing to look at before the next view or sample.
+    private boolean isVacant() {
+        return views.current().sessions().values().stream()
+                .noneMatch(session -> session.state().isLive());
     }
 
     private void look() throws InterruptedException {

@@ -33,6 +33,9 @@ public final class SessionLedger implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SessionLedger.class);
     static final Duration WRITE_EVERY = Duration.ofSeconds(30);
     private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
+    /// between those, a session's change costs a look at that session only
+    private static final Duration ALL_AT_MOST_EVERY = Duration.ofSeconds(1);
+
     private static final Duration FAREWELL = Duration.ofSeconds(10);
 
     private final LocalBooks books;
@@ -46,6 +49,8 @@ public final class SessionLedger implements AutoCloseable {
     /// whose account broke, so that it is told of once
     private final Set<SessionId> odd = new HashSet<>();
     private Instant written = Instant.MIN;
+    private Instant lookedAtAll = Instant.MIN;
+    private View seen = View.EMPTY;
     /// the periods of sessions that live: they go on while nobody looks
     private volatile List<UsagePeriod> present = List.of();
     private Optional<Following> following = Optional.empty();
@@ -112,27 +117,40 @@ public final class SessionLedger implements AutoCloseable {
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
         } finally {
+            books.put(present);
             books.write();
         }
     }
 
     void look(View view) {
+        Instant now = time.instant();
+        boolean all = isDue(lookedAtAll, ALL_AT_MOST_EVERY, now);
+        if (all) lookedAtAll = now;
         boolean news = false;
         for (Session session : view.sessions().values())
             try {
-                if (!settled.contains(session.id())) news |= look(session);
+                boolean changed = !session.equals(seen.sessions().get(session.id()));
+                if ((all || changed) && !settled.contains(session.id())) news |= look(session);
             } catch (RuntimeException broken) {
                 // the others' time still counts, for their limits too
                 if (odd.add(session.id())) log.error("session not accounted for session={}", session.id(), broken);
             }
+        seen = view;
         settled.retainAll(view.sessions().keySet());
         odd.retainAll(view.sessions().keySet());
         lines.keySet().retainAll(view.sessions().keySet());
         present = lines.values().stream().map(SessionPeriods.Line::period).toList();
-        Instant now = time.instant();
-        if (!news && now.isBefore(written.plus(WRITE_EVERY))) return;
-        books.write();
-        written = now;
+        boolean due = isDue(written, WRITE_EVERY, now);
+        if (due) {
+            books.put(present);
+            written = now;
+        }
+        if (news || due) books.write();
+    }
+
+    /// Also when the clock was set back.
+    private static boolean isDue(Instant last, Duration every, Instant now) {
+        return now.isBefore(last) || !now.isBefore(last.plus(every));
     }
 
     /// @return whether it began something new, or ended
@@ -144,13 +162,14 @@ public final class SessionLedger implements AutoCloseable {
             return false; // nothing is lost: what it has been at meanwhile is asked when its account can be read
         }
         Step step = spells.look(before, session, use.observed(session.id()), opened, time.instant());
-        books.put(step.entries());
-        if (session.state().isLive()) {
-            lines.put(session.id(), step.line());
-            return step.entries().size() > 1 || before.isEmpty();
+        boolean live = session.state().isLive();
+        if (live) lines.put(session.id(), step.line());
+        else {
+            lines.remove(session.id());
+            settled.add(session.id());
         }
-        lines.remove(session.id());
-        settled.add(session.id());
-        return true;
+        boolean news = !live || step.entries().size() > 1 || before.isEmpty();
+        if (news) books.put(step.entries());
+        return news;
     }
 }

@@ -85,10 +85,13 @@ final class SessionBarPages {
     private Answer events(Request request, Destination.Beside place) throws InterruptedException {
         Optional<Principal> who = user(request);
         if (who.isEmpty()) return unproved(request);
-        if (means.mayUse(place.id(), who.get()).isEmpty()) return absent(request);
+        Optional<Session> session = means.mayUse(place.id(), who.get());
+        if (session.isEmpty()) return absent(request);
         Owner user = who.get().user();
         Feed<Event> states = new SessionBarFeed(
-                new NoticedViews(means.views().follow(), means.settings().notices()),
+                new NoticedViews(
+                        means.views().follow(session.get().owner()),
+                        means.settings().notices()),
                 view -> view.session(place.id()).map(it -> this.states.json(it, view, request.head(), user)),
                 stillSignedIn(request, place, user));
         return new Answer.Events(

@@ -11,6 +11,7 @@ import org.carrel.domain.placement.ExpectedWait;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Ended;
+import org.carrel.port.SessionTable;
 import org.carrel.port.View;
 import org.carrel.port.ViewFollower;
 import org.carrel.port.Views;
@@ -27,6 +28,8 @@ final class RecentEnds implements AutoCloseable {
     /// the latest at the end
     private final Map<SessionId, Departure> known = new LinkedHashMap<>();
 
+    private SessionTable seen = SessionTable.EMPTY;
+
     /// @param time as sessions' ends are told in
     RecentEnds(Views views, InstantSource time) {
         this.time = time;
@@ -34,17 +37,18 @@ final class RecentEnds implements AutoCloseable {
     }
 
     private synchronized void note(View view) {
-        for (Session session : view.sessions().values())
-            if (session.state() instanceof Ended(var end, var at))
-                known.putIfAbsent(session.id(), new Departure(session, at));
-        Instant old = time.instant().minus(ExpectedWait.MEMORY);
-        known.values().removeIf(departure -> departure.at().isBefore(old));
+        for (SessionId id : view.table().changedSince(seen))
+            if (view.sessions().get(id) instanceof Session session && session.state() instanceof Ended ended)
+                known.putIfAbsent(id, new Departure(session, ended.at()));
+        seen = view.table();
         while (known.size() > MOST) known.remove(known.keySet().iterator().next());
     }
 
     /// @param place in the queue; 1 is next
     /// @param frees whether the end of such a session makes room for this one
     synchronized Optional<ExpectedWait> wait(int place, Predicate<Session> frees) {
+        Instant old = time.instant().minus(ExpectedWait.MEMORY);
+        known.values().removeIf(departure -> departure.at().isBefore(old));
         List<Instant> ends = known.values().stream()
                 .filter(departure -> frees.test(departure.session()))
                 .map(Departure::at)

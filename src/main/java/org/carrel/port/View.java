@@ -2,9 +2,11 @@ package org.carrel.port;
 
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.Metadata;
@@ -26,9 +28,40 @@ public record View(
         Map<NodeName, OtherNode> others) {
     public static final View EMPTY = new View(0, Map.of(), Map.of(), List.of());
 
+    public View {
+        sessions = SessionTable.of(sessions);
+    }
+
     /// Of a node that is alone.
     public View(long version, Map<SessionId, Session> sessions, Map<SessionId, Sample> samples, List<NodeFacts> nodes) {
         this(version, sessions, samples, nodes, Map.of());
+    }
+
+    /// The sessions, by owner and key too.
+    public SessionTable table() {
+        return SessionTable.of(sessions);
+    }
+
+    /// Sessions that are new, gone, other than they were, or sampled anew.
+    public Set<SessionId> changedSince(View before) {
+        Set<SessionId> changed = new HashSet<>(table().changedSince(before.table()));
+        changed.addAll(HashTrie.differing(before.samples, samples));
+        return changed;
+    }
+
+    /// Whether the same machines are there, each in the state it was in. Their figures may be others.
+    public boolean hasMachinesAs(View before) {
+        if (nodes.size() != before.nodes.size() || others.size() != before.others.size()) return false;
+        for (int i = 0; i < nodes.size(); i++)
+            if (!nodes.get(i).name().equals(before.nodes.get(i).name())
+                    || nodes.get(i).draining() != before.nodes.get(i).draining()) return false;
+        for (OtherNode now : others.values()) {
+            OtherNode then = before.others.get(now.name());
+            if (then == null
+                    || then.state() != now.state()
+                    || !then.silentSince().equals(now.silentSince())) return false;
+        }
+        return true;
     }
 
     public Optional<Session> session(SessionId id) {
@@ -51,8 +84,8 @@ public record View(
     /// The live session of a key. There may be a second one: its machine fell silent, and its user began another
     /// elsewhere. Then it is the one that answers, and when both do, the newer.
     public Optional<Session> live(SessionKey key) {
-        return sessions.values().stream()
-                .filter(session -> session.key().equals(key) && session.state().isLive())
+        return table().ofKey(key)
+                .filter(session -> session.state().isLive())
                 .max(Comparator.comparing(
                                 (Session session) -> silentSince(session).isEmpty())
                         .thenComparing(Session::since)
@@ -75,7 +108,8 @@ public record View(
     }
 
     private boolean isHere(NodeName name) {
-        return nodes.stream().anyMatch(it -> it.name().equals(name));
+        for (NodeFacts node : nodes) if (node.name().equals(name)) return true;
+        return false;
     }
 
     public Optional<Sample> sample(SessionId id) {

@@ -1,8 +1,19 @@
 package org.carrel.port;
 
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.Owner;
 import org.carrel.http.Feed;
+import org.jspecify.annotations.Nullable;
 
 /// Where the present view hangs. One thread replaces it, any thread reads it.
 public final class ViewBoard implements Views, AutoCloseable {
@@ -10,6 +21,8 @@ public final class ViewBoard implements Views, AutoCloseable {
     public static final int FOLLOWERS_MOST = 4096;
 
     private final Set<LatestFeed<View>> followers = ConcurrentHashMap.newKeySet();
+    private final Map<Owner, List<OwnersFeed>> ofOwners = new ConcurrentHashMap<>();
+    private final AtomicInteger ownersFeeds = new AtomicInteger();
     private volatile View current = View.EMPTY;
     private volatile boolean closed;
 
@@ -19,8 +32,22 @@ public final class ViewBoard implements Views, AutoCloseable {
     }
 
     public void publish(View view) {
+        View before = current;
         current = view;
         for (LatestFeed<View> follower : followers) follower.offer(view);
+        if (ofOwners.isEmpty()) return;
+        for (Owner owner : concerned(before, view))
+            for (OwnersFeed feed : ofOwners.getOrDefault(owner, List.of())) feed.woken.offer(view);
+    }
+
+    private Set<Owner> concerned(View before, View view) {
+        if (!view.hasMachinesAs(before)) return ofOwners.keySet();
+        Set<Owner> owners = new HashSet<>();
+        for (SessionId id : view.changedSince(before)) {
+            before.session(id).map(Session::owner).ifPresent(owners::add);
+            view.session(id).map(Session::owner).ifPresent(owners::add);
+        }
+        return owners;
     }
 
     /// @return a feed that has ended already when there are too many readers, or the agent is closed
@@ -29,7 +56,7 @@ public final class ViewBoard implements Views, AutoCloseable {
         LatestFeed<View>[] self = newArray();
         LatestFeed<View> feed = new LatestFeed<>(() -> followers.remove(self[0]));
         self[0] = feed;
-        if (closed || followers.size() >= FOLLOWERS_MOST) {
+        if (isFull()) {
             feed.close();
             return feed;
         }
@@ -40,10 +67,69 @@ public final class ViewBoard implements Views, AutoCloseable {
         return feed;
     }
 
+    /// @return like `follow()`
+    @Override
+    public Feed<View> follow(Owner owner) {
+        if (isFull()) return follow();
+        OwnersFeed feed = new OwnersFeed(owner);
+        ownersFeeds.incrementAndGet();
+        ofOwners.merge(
+                owner,
+                List.of(feed),
+                (some, more) -> Stream.concat(some.stream(), more.stream()).toList());
+        feed.woken.offer(current);
+        if (closed) feed.close();
+        return feed;
+    }
+
+    private boolean isFull() {
+        return closed || followers.size() + ownersFeeds.get() >= FOLLOWERS_MOST;
+    }
+
     @Override
     public void close() {
         closed = true;
         for (LatestFeed<View> follower : followers) follower.close();
+        for (List<OwnersFeed> feeds : ofOwners.values()) feeds.forEach(OwnersFeed::close);
+    }
+
+    /// Gives the present view, whether it was woken or has waited in vain, unless its reader has had that one.
+    private final class OwnersFeed implements Feed<View> {
+        private final Owner owner;
+        private final LatestFeed<View> woken = new LatestFeed<>(this::leave);
+        private @Nullable View given;
+
+        OwnersFeed(Owner owner) {
+            this.owner = owner;
+        }
+
+        @Override
+        public Optional<View> next(Duration patience) throws InterruptedException {
+            boolean wasWoken = woken.next(patience).isPresent();
+            View now = current;
+            if (!wasWoken && (now == given || woken.ended())) return Optional.empty();
+            given = now;
+            return Optional.of(now);
+        }
+
+        @Override
+        public boolean ended() {
+            return woken.ended();
+        }
+
+        @Override
+        public void close() {
+            woken.close();
+        }
+
+        private void leave() {
+            ofOwners.computeIfPresent(owner, (_, feeds) -> {
+                List<OwnersFeed> left =
+                        feeds.stream().filter(feed -> feed != this).toList();
+                ownersFeeds.addAndGet(left.size() - feeds.size());
+                return left.isEmpty() ? null : left;
+            });
+        }
     }
 
     @SuppressWarnings({"unchecked", "rawtypes"})

@@ -5,7 +5,6 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -18,14 +17,17 @@ import java.util.stream.Collectors;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.Owner;
 import org.carrel.door.PeerCalls;
 import org.carrel.http.Feed;
+import org.carrel.port.HashTrie;
 import org.carrel.port.OtherNode;
 import org.carrel.port.Peers;
 import org.carrel.port.Sample;
 import org.carrel.port.View;
 import org.carrel.port.ViewBoard;
 import org.carrel.port.Views;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class Neighbours implements Views, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Neighbours.class);
     /// Between two views for those that follow. In a burst of starts each node hears of something new a hundred times a
-    /// second, and a view is made of all sessions there are.
+    /// second, and some who follow read all sessions there are.
     private static final Duration BETWEEN_VIEWS = Duration.ofMillis(50);
     /// Between two answers that tell what was observed, while sessions run there.
     private static final Duration SAMPLES_EVERY = Duration.ofSeconds(10);
@@ -54,6 +56,7 @@ public final class Neighbours implements Views, AutoCloseable {
     private final InstantSource time;
     private final ViewBoard board = new ViewBoard();
     private final Map<SessionId, Learned> learned = new HashMap<>();
+    private final MergedSessions merged = new MergedSessions();
     private final Semaphore news = new Semaphore(0);
     private final Thread follower;
     private final Thread publisher;
@@ -61,7 +64,7 @@ public final class Neighbours implements Views, AutoCloseable {
     /// those that were members and aren't any more, of those that are known
     private Set<NodeId> gone = Set.of();
 
-    private volatile Map<SocketAddress, Neighbour> known = Map.of();
+    private volatile HashTrie<SocketAddress, Neighbour> known = HashTrie.empty();
     private volatile Merged last;
 
     /// What one other node told last.
@@ -73,15 +76,11 @@ public final class Neighbours implements Views, AutoCloseable {
     /// @param since   when this run of its program first answered
     private record Neighbour(
             Optional<NodeId> node,
-            Map<SessionId, Session> told,
+            HashTrie<SessionId, Session> told,
             Map<SessionId, Session> sessions,
             Map<SessionId, Sample> samples,
             boolean answers,
-            Instant since) {
-        boolean tellsTheSame(Neighbour other) {
-            return sessions.equals(other.sessions) && answers == other.answers;
-        }
-    }
+            Instant since) {}
 
     private record Learned(SocketAddress door, Session session, long until) {}
 
@@ -112,23 +111,27 @@ public final class Neighbours implements Views, AutoCloseable {
         Map<SocketAddress, Neighbour> others = known;
         Merged before = last;
         if (before.own == mine && before.others == others) return before.view;
-        boolean news = before.own.version() != mine.version() || !tellTheSame(before.others, others);
-        Map<SessionId, Session> sessions = new HashMap<>();
-        for (Neighbour other : others.values())
-            other.sessions.forEach((id, told) -> sessions.merge(id, told, Neighbours::living));
-        // what this node itself has is as its own agent says
-        sessions.putAll(mine.sessions());
-        Map<SessionId, Sample> samples = new HashMap<>();
-        for (Neighbour other : others.values()) samples.putAll(other.samples);
-        samples.putAll(mine.samples());
+        boolean news = before.own.version() != mine.version();
+        merged.ofThisNode(mine);
+        for (SocketAddress door : HashTrie.differing(before.others, others))
+            news |= merge(door, before.others.get(door), others.get(door));
         View view = new View(
                 before.view.version() + (news ? 1 : 0),
-                Collections.unmodifiableMap(sessions), // nobody else has it, and a copy is dear
-                Collections.unmodifiableMap(samples),
+                merged.sessions(),
+                merged.samples(),
                 mine.nodes(),
                 RestartedNodes.reachable(mine.others(), answering(others), time.instant()));
         last = new Merged(mine, others, view);
         return view;
+    }
+
+    /// @return whether that is news; new samples alone aren't
+    private boolean merge(SocketAddress door, @Nullable Neighbour before, @Nullable Neighbour now) {
+        if (now == null) {
+            merged.ofOther(door, Map.of(), Map.of());
+            return true;
+        }
+        return merged.ofOther(door, now.sessions, now.samples) || before == null || before.answers != now.answers;
     }
 
     private static Map<NodeId, Instant> answering(Map<SocketAddress, Neighbour> others) {
@@ -138,20 +141,16 @@ public final class Neighbours implements Views, AutoCloseable {
         return answering;
     }
 
-    /// New samples alone are no news of sessions.
-    private static boolean tellTheSame(Map<SocketAddress, Neighbour> before, Map<SocketAddress, Neighbour> now) {
-        if (before == now) return true;
-        if (!before.keySet().equals(now.keySet())) return false;
-        return before.entrySet().stream().allMatch(each -> {
-            Neighbour other = now.get(each.getKey());
-            return other == each.getValue() || other != null && each.getValue().tellsTheSame(other);
-        });
-    }
-
     @Override
     public Feed<View> follow() {
         bringUpToDate();
         return board.follow();
+    }
+
+    @Override
+    public Feed<View> follow(Owner owner) {
+        bringUpToDate();
+        return board.follow(owner);
     }
 
     private synchronized void bringUpToDate() {
@@ -203,11 +202,6 @@ public final class Neighbours implements Views, AutoCloseable {
                 && view.session(id).flatMap(view::silentSince).isPresent();
     }
 
-    /// Machines that were cloned may tell of one session both; it lives on one of them at most.
-    private static Session living(Session one, Session other) {
-        return one.state().isLive() ? one : other;
-    }
-
     /// Doors of other nodes that answer.
     public Set<SocketAddress> doors() {
         Set<SocketAddress> answering = new HashSet<>();
@@ -223,7 +217,7 @@ public final class Neighbours implements Views, AutoCloseable {
         synchronized (this) {
             learned.put(session.id(), new Learned(door, session, System.nanoTime() + LEARNED_NANOS));
             Neighbour before = known.getOrDefault(
-                    door, new Neighbour(Optional.empty(), Map.of(), Map.of(), Map.of(), true, time.instant()));
+                    door, new Neighbour(Optional.empty(), HashTrie.empty(), Map.of(), Map.of(), true, time.instant()));
             put(
                     door,
                     new Neighbour(
@@ -238,19 +232,18 @@ public final class Neighbours implements Views, AutoCloseable {
     }
 
     /// @param told what the node itself told; that counts more
-    private Map<SessionId, Session> withLearned(SocketAddress door, Map<SessionId, Session> told) {
+    private Map<SessionId, Session> withLearned(SocketAddress door, HashTrie<SessionId, Session> told) {
         long now = System.nanoTime();
         learned.values().removeIf(one -> one.until - now < 0);
-        Map<SessionId, Session> sessions = new HashMap<>(told);
+        HashTrie<SessionId, Session> sessions = told;
         for (Learned one : learned.values())
-            if (one.door.equals(door)) sessions.putIfAbsent(one.session.id(), one.session);
-        return Map.copyOf(sessions);
+            if (one.door.equals(door) && !told.containsKey(one.session.id()))
+                sessions = sessions.with(one.session.id(), one.session);
+        return sessions;
     }
 
     private void put(SocketAddress door, Neighbour neighbour) {
-        Map<SocketAddress, Neighbour> next = new HashMap<>(known);
-        next.put(door, neighbour);
-        known = Map.copyOf(next);
+        known = known.with(door, neighbour);
     }
 
     private interface Change {
@@ -305,9 +298,7 @@ public final class Neighbours implements Views, AutoCloseable {
 
     private void forget(SocketAddress door) {
         synchronized (this) {
-            Map<SocketAddress, Neighbour> next = new HashMap<>(known);
-            next.remove(door);
-            known = Map.copyOf(next);
+            known = known.without(door);
         }
         refresh();
     }
@@ -352,12 +343,11 @@ public final class Neighbours implements Views, AutoCloseable {
     private void hear(SocketAddress door, Words.Known news) {
         synchronized (this) {
             Neighbour before = known.get(door);
-            Map<SessionId, Session> told = new HashMap<>();
-            if (before != null && !news.whole()) told.putAll(before.told);
-            for (String gone : news.gone()) told.remove(new SessionId(gone));
+            HashTrie<SessionId, Session> told = before == null || news.whole() ? HashTrie.empty() : before.told;
+            for (String gone : news.gone()) told = told.without(new SessionId(gone));
             for (Words.SessionWords words : news.sessions()) {
                 Session session = Wire.session(words);
-                told.put(session.id(), session);
+                told = told.with(session.id(), session);
             }
             if (told.size() > SESSIONS_MOST)
                 throw new IllegalArgumentException("it tells of " + told.size() + " sessions");
@@ -366,7 +356,7 @@ public final class Neighbours implements Views, AutoCloseable {
             Optional<NodeId> node = Optional.of(new NodeId(news.nodeId()));
             // whoever has begun anew knows no marks of before
             Instant since = before == null || !before.answers || news.whole() ? time.instant() : before.since;
-            put(door, new Neighbour(node, Map.copyOf(told), withLearned(door, told), samples, true, since));
+            put(door, new Neighbour(node, told, withLearned(door, told), samples, true, since));
         }
         refresh();
     }

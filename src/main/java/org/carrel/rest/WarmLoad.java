@@ -6,7 +6,6 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionState.Draining;
-import org.carrel.domain.user.Owner.Role;
 import org.carrel.port.View;
 
 /// What the warm sessions of one machine hold. It leaves them out of what it says of its load, since they give way to
@@ -16,8 +15,9 @@ record WarmLoad(int sessions, Resources held) {
 
     /// Without those on their way out, whose room is a user's already.
     static Map<NodeName, WarmLoad> byNode(View view) {
-        return view.sessions().values().stream()
-                .filter(it -> it.owner().is(Role.WARM) && it.state().isLive() && !(it.state() instanceof Draining))
+        return view.table()
+                .warm()
+                .filter(it -> it.state().isLive() && !(it.state() instanceof Draining))
                 .collect(Collectors.toMap(Session::node, it -> new WarmLoad(1, it.demand()), WarmLoad::plus));
     }
 

@@ -1,6 +1,7 @@
 package org.carrel.server;
 
 import java.time.Duration;
+import org.carrel.port.Cadence;
 
 /// Gives back to the machine what the heap holds of garbage: sessions are to have it. The collector clears only the
 /// young part until the heap is at its bound, while each change of a large users file, or of many apps, leaves some
@@ -36,9 +37,10 @@ final class SpareMemory implements AutoCloseable {
     }
 
     private void watch() {
+        Cadence cadence = new Cadence();
         try {
             while (true) {
-                Thread.sleep(LOOK_EVERY);
+                cadence.sleep(LOOK_EVERY);
                 look();
             }
         } catch (InterruptedException _) {

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.usage.Prices;
@@ -55,6 +57,38 @@ class SessionLedgerTest {
                             Optional.empty())))
                     .extracting(Tally.Line::name)
                     .containsExactlyInAnyOrder("ada", "cleo");
+        }
+    }
+
+    @Test
+    void a_session_that_begins_is_written_at_once_and_those_that_go_on_in_their_time() throws Exception {
+        FakeAgent agent = FakeAgent.withApps();
+        AtomicReference<Instant> now = new AtomicReference<>(FakeAgent.NOW);
+        try (LocalBooks books = new LocalBooks(Books.file(directory), Duration.ofDays(400), false, now::get)) {
+            SessionPeriods periods = new SessionPeriods(Prices.NONE, _ -> Set.of());
+            SessionLedger ledger =
+                    new SessionLedger(books, _ -> SessionObservation.NOTHING, periods, FakeAgent.NOW, now::get);
+            for (String user : List.of("ada", "ben", "cleo")) {
+                agent.begin(
+                        new SessionKey(Owner.parse(user), new AppId("faithful"), SessionKey.DEFAULT_NAME),
+                        new RequestId("once-" + user));
+                now.set(now.get().plusSeconds(2));
+                ledger.look(agent.current());
+            }
+            assertThat(ownersWrittenLast()).containsExactly("cleo");
+            now.set(now.get().plus(SessionLedger.WRITE_EVERY));
+            ledger.look(agent.current());
+            assertThat(ownersWrittenLast()).containsExactlyInAnyOrder("ada", "ben", "cleo");
+        }
+    }
+
+    private List<String> ownersWrittenLast() throws SQLException {
+        try (Connection reading = Books.file(directory).openToRead()) {
+            long newest = Versions.newest(reading);
+            return new PeriodTable(reading)
+                    .changed(newest - 1, newest).stream()
+                            .map(period -> period.owner().value())
+                            .toList();
         }
     }
 

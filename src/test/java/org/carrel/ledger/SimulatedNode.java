@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
@@ -38,6 +37,7 @@ import org.carrel.domain.session.Workload;
 import org.carrel.domain.usage.Prices;
 import org.carrel.domain.usage.SessionObservation;
 import org.carrel.domain.usage.SessionPeriods;
+import org.carrel.port.SessionTable;
 import org.carrel.port.View;
 
 /// One machine of a simulated month: the very `NodeState` that decides in an agent, a journal that outlives the
@@ -80,6 +80,7 @@ final class SimulatedNode {
     private final InstantSource time;
     private final Later later;
     private Optional<NodeState> state = Optional.empty();
+    private SessionTable shown = SessionTable.EMPTY;
     private Optional<SessionLedger> ledger = Optional.empty();
     private Optional<LocalBooks> writing = Optional.empty();
     private int epoch;
@@ -170,9 +171,8 @@ final class SimulatedNode {
     private void take(NodeState.Step step) {
         state = Optional.of(step.next());
         step.effects().forEach(this::carryOut);
-        Map<SessionId, Session> sessions =
-                state.orElseThrow().sessions().stream().collect(Collectors.toMap(Session::id, session -> session));
-        ledger.orElseThrow().look(new View(1, sessions, Map.of(), List.of()));
+        shown = shown.withOnly(state.orElseThrow().sessions());
+        ledger.orElseThrow().look(new View(1, shown, Map.of(), List.of()));
         lastLook = time.instant();
     }
 

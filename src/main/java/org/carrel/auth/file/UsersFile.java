@@ -20,6 +20,7 @@ import org.carrel.auth.UserDirectory;
 import org.carrel.auth.file.UserLines.Entry;
 import org.carrel.auth.file.UserLines.Fault;
 import org.carrel.domain.user.Owner;
+import org.carrel.port.Cadence;
 import org.carrel.port.FileUsers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -138,9 +139,10 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
     }
 
     private void watch() {
+        Cadence cadence = new Cadence();
         try {
             while (true) {
-                Thread.sleep(LOOK_EVERY);
+                cadence.sleep(LOOK_EVERY);
                 refresh();
             }
         } catch (InterruptedException _) {

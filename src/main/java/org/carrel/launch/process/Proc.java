@@ -1,5 +1,6 @@
 package org.carrel.launch.process;
 
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +26,7 @@ final class Proc {
     static final long NANOS_PER_TICK = 10_000_000;
 
     private static final Path ROOT = Path.of("/proc");
+    private static final int USUAL_BYTES = 2048;
     private static final String SOCKET = "socket:[";
 
     private Proc() {}
@@ -66,11 +68,8 @@ final class Proc {
 
     /// The real uid. (The owner of `/proc/<pid>` says root for programs that can't be dumped.)
     static OptionalInt uid(long pid) {
-        Optional<String> status = read(pid, "status");
-        if (status.isEmpty()) return OptionalInt.empty();
-        for (String line : status.get().split("\n"))
-            if (line.startsWith("Uid:")) return OptionalInt.of(Integer.parseInt(line.split("\\s+")[1]));
-        return OptionalInt.empty();
+        OptionalLong uid = number(pid, "status", "Uid:");
+        return uid.isPresent() ? OptionalInt.of((int) uid.getAsLong()) : OptionalInt.empty();
     }
 
     /// A variable of the environment the process was started with.
@@ -85,9 +84,9 @@ final class Proc {
 
     /// Proportional set size; where that may not be read, resident size.
     static long memoryBytes(long pid) {
-        return kilobytes(pid, "smaps_rollup", "Pss:")
-                        .orElse(kilobytes(pid, "status", "VmRSS:").orElse(0))
-                * 1024;
+        long kilobytes = number(pid, "smaps_rollup", "Pss:")
+                .orElseGet(() -> number(pid, "status", "VmRSS:").orElse(0));
+        return kilobytes * 1024;
     }
 
     /// Its command line, cut at `most` bytes; empty for what has none.
@@ -158,18 +157,28 @@ final class Proc {
         }
     }
 
-    private static OptionalLong kilobytes(long pid, String file, String key) {
-        Optional<String> text = read(pid, file);
-        if (text.isEmpty()) return OptionalLong.empty();
-        for (String line : text.get().split("\n"))
-            if (line.startsWith(key)) return OptionalLong.of(Long.parseLong(line.split("\\s+")[1]));
-        return OptionalLong.empty();
+    /// The first number of the line that begins so. Never the first line: that of `status` is the name that a process
+    /// gives itself, with its line feeds escaped.
+    private static OptionalLong number(long pid, String file, String key) {
+        String text = read(pid, file).orElse("");
+        int line = text.indexOf("\n" + key);
+        if (line < 0) return OptionalLong.empty();
+        int from = line + 1 + key.length();
+        while (from < text.length() && Character.isWhitespace(text.charAt(from))) from++;
+        int to = from;
+        while (to < text.length() && Character.isDigit(text.charAt(to))) to++;
+        return to == from ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(text, from, to, 10));
     }
 
     private static Optional<String> read(long pid, String file) {
-        try {
-            return Optional.of(new String(
-                    Files.readAllBytes(ROOT.resolve(Long.toString(pid)).resolve(file)), StandardCharsets.ISO_8859_1));
+        // each session's are read every second: `Files.readAllBytes` asks for a size that they don't have, and then
+        // begins with a single byte
+        try (InputStream in = new FileInputStream(ROOT + "/" + pid + "/" + file)) {
+            byte[] bytes = new byte[USUAL_BYTES];
+            int length = in.readNBytes(bytes, 0, bytes.length);
+            String text = new String(bytes, 0, length, StandardCharsets.ISO_8859_1);
+            return Optional.of(
+                    length < bytes.length ? text : text + new String(in.readAllBytes(), StandardCharsets.ISO_8859_1));
         } catch (IOException e) {
             return Optional.empty();
         }

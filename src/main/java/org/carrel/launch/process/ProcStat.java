@@ -32,7 +32,7 @@ record ProcStat(
         int open = line.indexOf('(');
         int close = line.lastIndexOf(')');
         if (open < 0 || close < open || close + 2 >= line.length()) return Optional.empty();
-        String[] fields = line.substring(close + 2).trim().split(" ");
+        String[] fields = line.substring(close + 2).trim().split(" ", 21);
         if (fields.length < 20) return Optional.empty();
         try {
             // fields[0] is field 3 of proc(5)

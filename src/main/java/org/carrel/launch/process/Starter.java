@@ -1,5 +1,6 @@
 package org.carrel.launch.process;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -116,26 +117,38 @@ final class Starter implements AutoCloseable {
                 log.warn("starter refused peer={}", peer.getName());
                 return;
             }
-            Told told;
-            try {
-                Ask ask = StarterWire.asked(channel);
-                if (ask instanceof Ask.Engine) {
-                    EngineGate.pass(channel, hands.engineSocket(), Uids::isOurs, hands::isPersons, patience::heard);
-                    return;
-                }
-                told = answer(ask, channel, patience);
-            } catch (LaunchException e) {
-                told = new Told.Refused(String.valueOf(e.getMessage()));
-            } catch (IOException | RuntimeException e) {
-                log.warn("starter failed because={}", e.toString());
-                told = new Told.Failed(String.valueOf(e.getMessage()));
+            boolean first = true;
+            while (serveQuestion(channel, patience, first)) {
+                first = false;
+                patience.heard();
             }
-            StarterWire.tell(channel, told);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
             log.warn("starter lost a connection because={}", e.toString());
         }
+    }
+
+    /// @return whether another may follow: behind a measurement, see `SharedLine`
+    private boolean serveQuestion(SocketChannel channel, Patience patience, boolean first)
+            throws IOException, InterruptedException {
+        Told told;
+        try {
+            Ask ask = StarterWire.asked(channel);
+            if (ask instanceof Ask.Engine) {
+                EngineGate.pass(channel, hands.engineSocket(), Uids::isOurs, hands::isPersons, patience::heard);
+                return false;
+            }
+            told = answer(ask, channel, patience);
+        } catch (LaunchException e) {
+            told = new Told.Refused(String.valueOf(e.getMessage()));
+        } catch (IOException | RuntimeException e) {
+            if (!first && e instanceof EOFException) return false;
+            log.warn("starter failed because={}", e.toString());
+            told = new Told.Failed(String.valueOf(e.getMessage()));
+        }
+        StarterWire.tell(channel, told);
+        return told instanceof Told.Used;
     }
 
     private Told answer(Ask ask, SocketChannel asker, Patience patience)

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.carrel.domain.session.SessionId;
@@ -20,10 +21,12 @@ import org.carrel.launch.process.StarterWords.Told;
 /// do; sessions go on.
 final class StarterClient implements ProcessControl {
     private final StarterConnection starter;
+    private final SharedLine measurements;
     private final StarterUserFiles userFiles;
 
     StarterClient(Path socket) {
         this.starter = new StarterConnection(socket);
+        this.measurements = new SharedLine(starter, Duration.ofSeconds(1));
         this.userFiles = new StarterUserFiles(starter);
     }
 
@@ -93,7 +96,7 @@ final class StarterClient implements ProcessControl {
 
     @Override
     public Usage usage(Identity identity) throws IOException {
-        Told told = starter.exchange(new Ask.Measure(identity));
+        Told told = measurements.exchange(new Ask.Measure(identity));
         if (told instanceof Told.Used(var usage)) return usage;
         throw StarterConnection.unasked(told);
     }

@@ -15,8 +15,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.carrel.launch.process.StarterWords.Ask;
 import org.carrel.launch.process.StarterWords.Told;
 
-/// Questions to the privileged starter, each over a connection of its own. One that was killed is waited for, since it
-/// is begun again; when it stays away, every question fails with what to do.
+/// Questions to the privileged starter, each over a connection of its own or the `SharedLine`. One that was killed is
+/// waited for, since it is begun again; when it stays away, every question fails with what to do.
 final class StarterConnection implements AutoCloseable {
     /// ten seconds together
     private static final int TRIES = 100;
@@ -45,15 +45,33 @@ final class StarterConnection implements AutoCloseable {
     }
 
     Told exchange(Ask ask, Talk talk) throws IOException {
-        try (SocketChannel channel = connect();
-                Patience patience = new Patience(watch, Starter.PATIENCE, () -> close(channel))) {
+        try (SocketChannel channel = connect()) {
+            return exchange(channel, ask, talk);
+        } catch (ClosedByInterruptException e) {
+            throw interrupted(e);
+        }
+    }
+
+    /// @param open stays open
+    Told exchange(SocketChannel open, Ask ask) throws IOException {
+        try {
+            return exchange(open, ask, (channel, patience) -> told(channel));
+        } catch (ClosedByInterruptException e) {
+            throw interrupted(e);
+        }
+    }
+
+    private Told exchange(SocketChannel channel, Ask ask, Talk talk) throws IOException {
+        try (Patience patience = new Patience(watch, Starter.PATIENCE, () -> close(channel))) {
             StarterWire.ask(channel, ask);
             return talk.over(channel, patience);
-        } catch (ClosedByInterruptException e) {
-            InterruptedIOException interrupted = new InterruptedIOException("interrupted while the starter worked");
-            interrupted.initCause(e);
-            throw interrupted;
         }
+    }
+
+    private static InterruptedIOException interrupted(ClosedByInterruptException cause) {
+        InterruptedIOException interrupted = new InterruptedIOException("interrupted while the starter worked");
+        interrupted.initCause(cause);
+        return interrupted;
     }
 
     static Told told(SocketChannel channel) throws IOException {
@@ -109,7 +127,7 @@ final class StarterConnection implements AutoCloseable {
         return new IOException("the starter answered what wasn't asked: " + told);
     }
 
-    private static void close(SocketChannel channel) {
+    static void close(SocketChannel channel) {
         try {
             channel.close();
         } catch (IOException e) {

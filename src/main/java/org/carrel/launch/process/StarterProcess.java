@@ -73,6 +73,10 @@ public final class StarterProcess implements AutoCloseable {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:CompileThresholdScaling=10", // compiling what runs once took a quarter of its start
                 "-XX:+UseCompactObjectHeaders",
+                // as for the program itself (see the script `carrel`), but root's cache stays at a random address
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:AsyncDeflationInterval=10000",
+                "-XX:ServiceThreadCleanupInterval=10000",
                 "--enable-native-access=ALL-UNNAMED"));
         command.addAll(cache);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), StarterMain.class.getName()));

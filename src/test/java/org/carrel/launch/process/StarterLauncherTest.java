@@ -64,6 +64,27 @@ class StarterLauncherTest extends ProcessContract {
         }
     }
 
+    @Test
+    void measurements_that_are_asked_for_together_are_all_answered() throws Exception {
+        Handle handle = launch(shell("exec sleep 60"));
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<Future<Integer>> asked = new ArrayList<>();
+            for (int i = 0; i < 200; i++)
+                asked.add(threads.submit(() -> launcher.usage(handle).processes()));
+            for (Future<Integer> each : asked) assertThat(each.get()).isPositive();
+        }
+    }
+
+    @Test
+    void a_connection_serves_one_measurement_after_the_other() throws Exception {
+        var ask = new StarterWords.Ask.Measure(Identity.of(launch(shell("sleep 60"))));
+        try (StarterConnection connection = new StarterConnection(socket());
+                SocketChannel open = connection.connect()) {
+            for (int i = 0; i < 3; i++)
+                assertThat(connection.exchange(open, ask)).isInstanceOf(StarterWords.Told.Used.class);
+        }
+    }
+
     /// More of them hang than this machine has processors.
     @Test
     @Needs(Needs.Thing.FUSE)

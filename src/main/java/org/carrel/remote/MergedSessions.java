@@ -1,0 +1,78 @@
+package org.carrel.remote;
+
+import java.net.SocketAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
+import org.carrel.port.HashTrie;
+import org.carrel.port.Sample;
+import org.carrel.port.SessionTable;
+import org.carrel.port.View;
+
+/// The sessions and samples of this node and of all others as one, kept up at the cost of what changes. One thread at a
+/// time.
+final class MergedSessions {
+    private static final Told NOTHING = new Told(HashTrie.empty(), Map.of());
+
+    private final Map<SocketAddress, Told> others = new HashMap<>();
+    /// Machines that were cloned may tell of one session both; it lives on one of them at most. One node may
+    /// have two doors, of which one has fallen silent: so the door that told last comes first.
+    private final Map<SessionId, List<SocketAddress>> holders = new HashMap<>();
+
+    private View own = View.EMPTY;
+    private SessionTable sessions = SessionTable.EMPTY;
+    private HashTrie<SessionId, Sample> samples = HashTrie.empty();
+
+    private record Told(Map<SessionId, Session> sessions, Map<SessionId, Sample> samples) {}
+
+    SessionTable sessions() {
+        return sessions;
+    }
+
+    Map<SessionId, Sample> samples() {
+        return samples;
+    }
+
+    void ofThisNode(View now) {
+        Set<SessionId> changed = now.changedSince(own);
+        own = now;
+        changed.forEach(this::merge);
+    }
+
+    /// @param told empty of a node that is forgotten
+    /// @return whether its sessions are other than before; samples are no news
+    boolean ofOther(SocketAddress door, Map<SessionId, Session> told, Map<SessionId, Sample> observed) {
+        Told before = others.getOrDefault(door, NOTHING);
+        if (told.isEmpty()) others.remove(door);
+        else others.put(door, new Told(told, observed));
+        Set<SessionId> changed = HashTrie.differing(before.sessions, told);
+        for (SessionId id : changed) {
+            List<SocketAddress> doors = holders.computeIfAbsent(id, _ -> new ArrayList<>(1));
+            doors.remove(door);
+            if (told.containsKey(id)) doors.addFirst(door);
+            if (doors.isEmpty()) holders.remove(id);
+            merge(id);
+        }
+        HashTrie.differing(before.samples, observed).forEach(this::merge);
+        return !changed.isEmpty();
+    }
+
+    /// What this node itself has is as its own agent says.
+    private void merge(SessionId id) {
+        Session session = own.sessions().get(id);
+        Sample sample = own.samples().get(id);
+        if (session == null)
+            for (SocketAddress door : holders.getOrDefault(id, List.of())) {
+                if (session != null && session.state().isLive()) break;
+                Told told = others.getOrDefault(door, NOTHING);
+                session = told.sessions.get(id);
+                sample = told.samples.get(id);
+            }
+        sessions = session == null ? sessions.without(id) : sessions.with(session);
+        samples = sample == null ? samples.without(id) : samples.with(id, sample);
+    }
+}

@@ -1,0 +1,64 @@
+package org.carrel.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.carrel.support.ManySessions.ended;
+import static org.carrel.support.ManySessions.live;
+
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.carrel.domain.idle.IdleVerdict;
+import org.carrel.domain.session.Session;
+import org.carrel.port.Sample;
+import org.carrel.port.View;
+import org.junit.jupiter.api.Test;
+
+class MergedSessionsTest {
+    private static final SocketAddress N2 = InetSocketAddress.createUnresolved("n2", 1);
+    private static final SocketAddress N3 = InetSocketAddress.createUnresolved("n3", 1);
+
+    private final MergedSessions merged = new MergedSessions();
+    private final Session adas = live(1, "ada", "n2");
+
+    @Test
+    void of_two_machines_that_tell_of_one_session_the_one_counts_where_it_lives() {
+        merged.ofOther(N2, Map.of(adas.id(), adas), Map.of());
+        merged.ofOther(N3, Map.of(adas.id(), ended(adas)), Map.of());
+        assertThat(merged.sessions().values()).containsExactly(adas);
+        merged.ofOther(N2, Map.of(), Map.of());
+        assertThat(merged.sessions().values()).containsExactly(ended(adas));
+    }
+
+    @Test
+    void of_two_doors_of_one_node_the_one_counts_that_told_last() {
+        Session moved = live(1, "ada", "n3");
+        merged.ofOther(N2, Map.of(adas.id(), adas), Map.of());
+        merged.ofOther(N3, Map.of(adas.id(), adas), Map.of());
+        merged.ofOther(N3, Map.of(adas.id(), moved), Map.of());
+        assertThat(merged.sessions().values()).containsExactly(moved);
+    }
+
+    @Test
+    void what_this_node_has_is_as_it_says_for_as_long_as_it_has_it() {
+        merged.ofThisNode(new View(1, Map.of(adas.id(), ended(adas)), Map.of(), List.of()));
+        merged.ofOther(N2, Map.of(adas.id(), adas), Map.of());
+        assertThat(merged.sessions().values()).containsExactly(ended(adas));
+        merged.ofThisNode(View.EMPTY);
+        assertThat(merged.sessions().values()).containsExactly(adas);
+    }
+
+    @Test
+    void a_sample_is_no_news_and_goes_with_its_session() {
+        Sample sample = new Sample(
+                1, 1, List.of(), List.of(), 0, Instant.EPOCH, new IdleVerdict.Stop("unused"), Optional.empty());
+        assertThat(merged.ofOther(N2, Map.of(adas.id(), adas), Map.of())).isTrue();
+        assertThat(merged.ofOther(N2, Map.of(adas.id(), adas), Map.of(adas.id(), sample)))
+                .isFalse();
+        assertThat(merged.samples().values()).containsExactly(sample);
+        assertThat(merged.ofOther(N2, Map.of(), Map.of(adas.id(), sample))).isTrue();
+        assertThat(merged.samples()).isEmpty();
+    }
+}
