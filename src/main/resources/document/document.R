@@ -5,8 +5,11 @@
 # @param directory of the document, or of several
 # @param ...       for shiny::runApp
 run <- function(directory, ...) {
+  directory <- normalizePath(directory) # rmarkdown finds no document below a link
   if (file.access(directory, 2) != 0 && any(prerendered(directory))) directory <- beside(directory, file.path(tempdir(), "app"))
-  rmarkdown::run(NULL, directory, auto_reload = FALSE, shiny_args = list(...), render_args = list(envir = globalenv()))
+  first <- Sys.getenv("CARREL_ENTRY") # of a published one
+  rmarkdown::run(NULL, directory, default_file = if (nzchar(first)) first, auto_reload = FALSE,
+    shiny_args = list(...), render_args = list(envir = globalenv()))
 }
 
 prerendered <- function(directory) {

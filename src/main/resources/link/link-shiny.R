@@ -68,25 +68,44 @@ put_in_front <- function(manager, script, window, keep) {
   uploads <- new_uploads()
   manager$addHandler(key = "carrel-link", function(req) {
     if (!is.environment(req) || isTRUE(req$CARREL_LINK)) return(NULL)
-    path <- req$PATH_INFO
-    method <- req$REQUEST_METHOD
-    if (!is.character(path) || !is.character(method)) return(NULL)
-    if (identical(path, SHOWS_PAGES)) return(asNamespace("shiny")$httpResponse(204L, "text/plain", ""))
-    # tables ask so for their rows
-    if (role_of(req) == "view" && !method %in% c("GET", "HEAD") && !grepl("^/session/[0-9a-f]+/dataobj/", path))
-      return(asNamespace("shiny")$httpResponse(403L, "text/plain", "You can only look here."))
-    if (identical(path, SCRIPT) && method %in% c("GET", "HEAD"))
-      return(asNamespace("shiny")$httpResponse(200L, "text/javascript; charset=UTF-8", script$text,
-        list("Cache-Control" = "private, max-age=86400"))) # not exported before shiny 1.6
-    rest <- function() {
-      req$CARREL_LINK <- TRUE # so that this handler lets it pass
-      manager$handlers$invoke(req)
-    }
-    if (startsWith(path, "/session/")) return(if (method == "POST") once(uploads, req, rest))
-    if (!method %in% c("GET", "HEAD")) return(NULL)
-    if (identical(path, "/favicon.ico")) return(or_our_icon(rest()))
-    linked(rest(), script_tag(path, script))
+    if (!is.character(req$PATH_INFO) || !is.character(req$REQUEST_METHOD)) return(NULL)
+    own <- own_answer(req, script)
+    if (is.null(own)) apps_answer(req, manager, uploads, script) else own
   })
+}
+
+# What a page passes through is in small functions. R compiles one of about fifty calls and names when it is called for
+# the second time, which takes 50 ms of a start or of a user's first page. Source: R_CheckJIT in R's eval.c.
+
+# @return NULL where the app is to answer
+own_answer <- function(req, script) {
+  if (identical(req$PATH_INFO, SHOWS_PAGES)) return(response(204L, "text/plain", ""))
+  if (role_of(req) == "view" && !only_looks(req)) return(response(403L, "text/plain", "You can only look here."))
+  if (identical(req$PATH_INFO, SCRIPT) && reads(req))
+    response(200L, "text/javascript; charset=UTF-8", script$text, list("Cache-Control" = "private, max-age=86400"))
+}
+
+# not exported before shiny 1.6
+response <- function(...) asNamespace("shiny")$httpResponse(...)
+
+reads <- function(req) req$REQUEST_METHOD %in% c("GET", "HEAD")
+
+# tables ask for their rows by POST
+only_looks <- function(req) reads(req) || grepl("^/session/[0-9a-f]+/dataobj/", req$PATH_INFO)
+
+# @return NULL where nothing is added to it: then Shiny asks its own handlers
+apps_answer <- function(req, manager, uploads, script) {
+  path <- req$PATH_INFO
+  if (startsWith(path, "/session/"))
+    return(if (req$REQUEST_METHOD == "POST") once(uploads, req, function() pass_on(req, manager)))
+  if (!reads(req)) return(NULL)
+  answer <- pass_on(req, manager)
+  if (identical(path, "/favicon.ico")) or_our_icon(answer) else linked(answer, script_tag(path, script))
+}
+
+pass_on <- function(req, manager) {
+  req$CARREL_LINK <- TRUE # so that our handler lets it pass
+  manager$handlers$invoke(req)
 }
 
 # Shiny tells a socket no reason when an observer's error closes it; but the call that has the error is under way then.
@@ -112,7 +131,7 @@ failure <- function(link, error, otherwise) {
 or_our_icon <- function(answer) {
   if (promises::is.promising(answer)) return(promises::then(answer, or_our_icon))
   if (!is.null(answer)) return(answer)
-  asNamespace("shiny")$httpResponse(302L, "text/plain", "", list(Location = ".carrel/web/favicon.svg"))
+  response(302L, "text/plain", "", list(Location = ".carrel/web/favicon.svg"))
 }
 
 # The sliders of Debian 12's shiny ask for a script that it has under another name.
@@ -144,20 +163,35 @@ linked <- function(answer, tag) {
 }
 
 with_script <- function(answer, tag) {
-  text <- is.character(answer$content) && length(answer$content) == 1
-  if (!text && !is.raw(answer$content)) return(answer)
-  page <- if (text) charToRaw(enc2utf8(answer$content)) else answer$content
-  at <- grepRaw("</head>", page, ignore.case = TRUE)
-  has <- function(words) length(grepRaw(words, page, fixed = TRUE)) > 0
-  if (length(at) == 0 || !(has("shiny.js") || has("shiny.min.js")) || has("carrel-link.js")) return(answer)
-  page <- c(with_strftime(page[seq_len(at - 1)]), charToRaw(tag), page[at:length(page)])
-  if (text) {
-    page <- rawToChar(page)
-    Encoding(page) <- "UTF-8"
-  }
+  content <- answer$content
+  page <- if (is.raw(content)) with_tag(content, tag) else text_with_tag(content, tag)
+  if (is.null(page)) return(answer)
   answer$content <- page
-  answer$headers <- answer$headers[!tolower(names(answer$headers)) %in% c("content-length", "etag")]
+  answer$headers <- without_measures(answer$headers)
   answer
+}
+
+without_measures <- function(headers) headers[!tolower(names(headers)) %in% c("content-length", "etag")]
+
+text_with_tag <- function(text, tag) {
+  if (!is.character(text) || length(text) != 1) return(NULL)
+  page <- with_tag(charToRaw(enc2utf8(text)), tag)
+  if (is.null(page)) return(NULL)
+  page <- rawToChar(page)
+  Encoding(page) <- "UTF-8"
+  page
+}
+
+# @return NULL when it is no page of Shiny's, or has the script
+with_tag <- function(page, tag) {
+  at <- grepRaw("</head>", page, ignore.case = TRUE)
+  if (length(at) == 0 || !lacks_script(page)) return(NULL)
+  c(with_strftime(page[seq_len(at - 1)]), charToRaw(tag), page[at:length(page)])
+}
+
+lacks_script <- function(page) {
+  has <- function(words) length(grepRaw(words, page, fixed = TRUE)) > 0
+  (has("shiny.js") || has("shiny.min.js")) && !has("carrel-link.js")
 }
 
 # An upload whose answer was lost is sent again by the page, with the same id: what arrived whole is not taken twice.

@@ -37,7 +37,8 @@ accept <- function(links, ws) {
   at$over <- FALSE
   ws$onMessage(function(binary, message) heard(links, at, binary, message))
   ws$onClose(function() lost(links, at))
-  later::later(function() if (is.null(at$link)) refuse(links, at, "no hello came"), HELLO_SECONDS)
+  # Shiny takes the seconds until the next timer for milliseconds, and wakes that often: none may stay without need.
+  at$cancel_timer <- later::later(function() refuse(links, at, "no hello came"), HELLO_SECONDS)
   TRUE
 }
 
@@ -78,6 +79,7 @@ digits <- function(count) sprintf("%.0f", count)
 tell <- function(at, letter, count) at$ws$send(paste0(letter, digits(count)))
 
 hello <- function(links, at, words) {
+  at$cancel_timer()
   if (length(words) < 3 || words[1] != "h" || words[2] != VERSION)
     return(refuse(links, at, paste("version", VERSION, "is spoken here")))
   if (words[3] == "new" && length(words) == 3) return(begin(links, at))

@@ -14,6 +14,7 @@
   const VERSION = "1";
   const MARK = "?carrel-link=1";
   const ROOT = new URL(".", document.currentScript.src);
+  const DISMISSED = 1008; // the front closes so after a sign-out, and when the session has ended
   const QUIET_MS = 10000; // without a frame: a ping
   const ANSWER_MS = 5000; // without an answer to it: another dial beside, and a look whether the front is there
   const ACK_MESSAGES = 32;
@@ -144,22 +145,19 @@
       const abort = new AbortController();
       const timer = setTimeout(() => abort.abort(), ANSWER_MS);
       try {
-        const ask = (what) => fetch(new URL(`.carrel/${what}`, ROOT), { cache: "no-store", signal: abort.signal });
-        if (this.signedOut) { // this one isn't refused, which browsers would log each time
-          const way = await ask("handover");
-          if (way.ok && !(await way.json()).user) return "away";
-        }
-        const answer = await ask("state");
-        if (answer.status >= 502 && answer.status <= 504) return "away";
+        const headers = { "X-Carrel-Expects": "401 404" }; // these come as 200, or browsers would log each
+        const answer = await fetch(new URL(".carrel/state", ROOT), { cache: "no-store", headers, signal: abort.signal });
+        const status = Number(answer.headers.get("X-Carrel-Status") || answer.status);
+        if (status >= 502 && status <= 504) return "away";
         const type = answer.headers.get("Content-Type") || "";
         if (!type.includes("json")) return "here"; // not a front of ours: the dial will tell
         const news = await answer.json();
-        if (answer.status === 401 && !this.signedOut) announce("signed-out", news.detail || "signed out");
-        this.signedOut = answer.status === 401;
-        this.missing = answer.status === 404 ? this.missing + 1 : 0;
-        if (answer.status === 410 || this.missing === 2 || news.state === "ended")
+        if (status === 401 && !this.signedOut) announce("signed-out", news.detail || "signed out");
+        this.signedOut = status === 401;
+        this.missing = status === 404 ? this.missing + 1 : 0;
+        if (status === 410 || this.missing === 2 || news.state === "ended")
           this.end("gone", news.reason || news.detail || "the session has ended");
-        return this.missing || answer.status === 401 || news.state === "draining" ? "away" : "here";
+        return this.missing || status === 401 || news.state === "draining" ? "away" : "here";
       } catch {
         return "away";
       } finally {
@@ -187,8 +185,8 @@
       this.carrier = ws;
       this.heard = Date.now();
       ws.onmessage = (event) => this.hear(event.data);
-      ws.onclose = () => {
-        if (this.carrier === ws) this.cut("the connection was closed");
+      ws.onclose = (event) => {
+        if (this.carrier === ws) this.cut("the connection was closed", event.code === DISMISSED);
       };
       if (words[2] === "new") [, , , this.id, this.key] = words;
       else this.acknowledged(Number(words[3]));
@@ -206,7 +204,8 @@
       }
     }
 
-    cut(reason) {
+    /** @param dismissed a dial would be refused */
+    cut(reason, dismissed = false) {
       this.carrier = null;
       clearTimeout(this.silence);
       if (this.over) return;
@@ -214,7 +213,8 @@
         this.away = true;
         this.since = Date.now();
         announce("cut", reason);
-        this.dial();
+        if (dismissed) this.again();
+        else this.dial();
       } else this.later();
     }
 

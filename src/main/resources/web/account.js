@@ -6,19 +6,19 @@ import { frame, nameTab, toast } from "./frame.js";
 import { secretField } from "./secret.js";
 import { ago, at, now, t } from "./words.js";
 
-const { me: told, password } = facts();
+const { me: told, password, publishes } = facts();
 const me = told ?? (await askMe());
 const main = frame({ me });
 nameTab(t("account.title"));
 
-// of a command that has made a token and waits until its user says yes: `carrel token --browser`
+// of a command that has made a token and waits until its user says yes: `carrel token --browser`; or of a client that wants to publish
 const asked = new URLSearchParams(location.search);
 const tokens = h("ul.troubles");
 const made = h("div", { hidden: true });
 main.append(
   h("h1", {}, t("account.title")),
   h("p.soft", {}, t("frame.signed-in", { user: me.user })),
-  ...(asked.has("token") ? [question()] : []),
+  ...(asked.has("token") ? [commandQuestion()] : asked.has("client") ? [clientQuestion()] : []),
   h("section.sheet.account", { "aria-labelledby": "password-title" }, h("h2", { id: "password-title" }, t("account.password")), password === "here" ? passwordForm() : h("p", {}, t(`account.password.${password}`))),
   h(
     "section.sheet.account",
@@ -34,7 +34,12 @@ main.append(
     h("p.soft", {}, t("account.tokens.what")),
     made,
     tokens,
-    h("div.row", {}, h("button.plain", { type: "button", onclick: make }, t("account.tokens.make"))),
+    h(
+      "div.row",
+      {},
+      h("button.plain", { type: "button", onclick: () => make({ expiresIn: 30 * 86400 }) }, t("account.tokens.make")),
+      publishes && h("button.plain", { type: "button", onclick: () => make({ scopes: ["publish"], expiresIn: 365 * 86400 }) }, t("account.tokens.publish")),
+    ),
   ),
 );
 showTokens();
@@ -78,16 +83,31 @@ async function signOutElsewhere() {
   }
 }
 
-function question() {
+function commandQuestion() {
   const digest = asked.get("token") ?? "";
   const scopes = (asked.get("scopes") ?? "use").split(",");
   const expiresIn = Math.min(Number(asked.get("expires")) || 86400, 365 * 86400);
+  const what = t("account.asked.what", { scopes: scopes.join(", "), ends: ago(new Date(now() + expiresIn * 1000).toISOString()) });
+  return question(t("account.asked"), [h("p", {}, h("code", {}, digest.slice(0, 8))), h("p", {}, what)], () => post("/tokens", { scopes, expiresIn, digest }), t("account.asked.done"));
+}
+
+function clientQuestion() {
+  const grant = () => post("/signed-tokens", { digest: asked.get("client"), publicKey: asked.get("key") });
+  return question(t("account.client"), [h("p", {}, t("account.client.what", { user: me.user })), h("p", {}, t("account.client.only"))], grant, t("account.client.done"));
+}
+
+/**
+ * @param {string} title
+ * @param {HTMLElement[]} what
+ * @param {() => Promise<unknown>} grant
+ * @param {string} done
+ */
+function question(title, what, grant, done) {
   const section = h(
     "section.sheet.account",
     { "aria-labelledby": "asked-title" },
-    h("h2", { id: "asked-title" }, t("account.asked")),
-    h("p", {}, h("code", {}, digest.slice(0, 8))),
-    h("p", {}, t("account.asked.what", { scopes: scopes.join(", "), ends: ago(new Date(now() + expiresIn * 1000).toISOString()) })),
+    h("h2", { id: "asked-title" }, title),
+    ...what,
     h("div.row", {}, h("button.plain", { type: "button", onclick: over }, t("account.asked.no")), h("button.primary", { type: "button", onclick: yes }, t("account.asked.yes"))),
   );
   return section;
@@ -99,9 +119,9 @@ function question() {
 
   async function yes() {
     try {
-      if (!(await proven(me.user, () => post("/tokens", { scopes, expiresIn, digest })))) return;
+      if (!(await proven(me.user, grant))) return;
       over();
-      toast(t("account.asked.done"));
+      toast(done);
       await showTokens();
     } catch (trouble) {
       say(trouble);
@@ -125,9 +145,10 @@ function row({ id, scopes, created, expires }) {
   return h("li", { key: id }, h("code", {}, id), ` ${words} `, h("button.quiet.bad", { type: "button", onclick: revoke, "aria-label": `${t("account.revoke")}: ${id}` }, t("account.revoke")));
 }
 
-async function make() {
+/** @param {{ scopes?: string[], expiresIn: number }} wanted */
+async function make(wanted) {
   try {
-    const answer = await proven(me.user, () => post("/tokens", { expiresIn: 30 * 86400 }));
+    const answer = await proven(me.user, () => post("/tokens", wanted));
     if (!answer) return;
     const { token } = await answer.json();
     made.hidden = false;

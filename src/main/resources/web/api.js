@@ -3,6 +3,7 @@ import { skew, t } from "./words.js";
 
 const ROOT = "/api/v1";
 const SIGNED_OUT = "/sign-in?out";
+const SHOWN = [400, 403, 404, 409, 413, 429]; // what somebody did may be refused, and they read why
 let token = "";
 let signingOut = false;
 let reading = new AbortController();
@@ -41,16 +42,17 @@ export async function me() {
   return remember(await get("/me"));
 }
 
-export async function get(path) {
-  return (await call("GET", path)).json();
+/** @param {number[]} expected refusals for which the caller has a way on: they are thrown too, but browsers don't log them */
+export async function get(path, ...expected) {
+  return (await call("GET", path, expected)).json();
 }
 
 export async function list(path) {
   return (await get(path)).items ?? [];
 }
 
-export async function text(path) {
-  return (await call("GET", path)).text();
+export async function text(path, ...expected) {
+  return (await call("GET", path, expected)).text();
 }
 
 export async function post(path, body = {}) {
@@ -82,7 +84,7 @@ export async function prove(user, password) {
  */
 export async function signOut() {
   signingOut = true;
-  reading.abort(); // else it would be refused, which browsers log as an error
+  reading.abort();
   dispatchEvent(new Event("signing-out"));
   try {
     const answer = await post("/sign-out");
@@ -99,18 +101,13 @@ export async function signOut() {
 /** Paths outside the API too: signing out is a page's business. */
 async function unsafe(method, path, body) {
   if (!token) await me();
-  return call(method, path, body);
+  return call(method, path, SHOWN, body);
 }
 
-async function call(method, path, body) {
+async function call(method, path, expected, body) {
   const url = path.startsWith("/sign-out") ? path : ROOT + path;
-  const headers = { Accept: "application/json, application/problem+json, text/plain" };
   const isFile = body instanceof Blob;
-  if (method !== "GET") {
-    headers["X-Carrel-Token"] = token;
-    headers["X-Carrel-Confirmation"] = confirmation;
-    headers["Content-Type"] = isFile ? "text/csv" : "application/json";
-  }
+  const headers = headersOf(method !== "GET" && (isFile ? "text/csv" : "application/json"), expected);
   let answer;
   try {
     const signal = method === "GET" ? reading.signal : undefined;
@@ -119,13 +116,29 @@ async function call(method, path, body) {
     throw new Trouble(signingOut ? 401 : 0, t("trouble.unreachable"));
   }
   adjust(answer.headers.get("Date"));
-  if (answer.ok) return answer;
-  if (answer.status === 401) toSignIn();
+  return answerOf(answer, method !== "GET");
+}
+
+/** @param type of the body of an unsafe call */
+export function headersOf(type, expected = SHOWN) {
+  const headers = { Accept: "application/json, application/problem+json, text/plain", "X-Carrel-Expects": [401, ...expected].join(" ") };
+  return type ? { ...headers, "X-Carrel-Token": token, "X-Carrel-Confirmation": confirmation, "Content-Type": type } : headers;
+}
+
+export async function answerOf(answer, isUnsafe) {
+  const status = statusOf(answer);
+  if (status < 300) return answer;
+  if (status === 401) toSignIn();
   const problem = await answer.json().catch(() => ({}));
-  const sentence = problem.detail || problem.title || t("trouble.status", { status: answer.status });
+  const sentence = problem.detail || problem.title || t("trouble.status", { status });
   // what somebody did and was refused is shown to them
-  const words = method !== "GET" && answer.status !== 401 && (await import("./said.js").catch(() => undefined))?.translated(sentence);
-  throw new Trouble(answer.status, words || sentence, (problem.type ?? "").replace("urn:carrel:", ""));
+  const words = isUnsafe && status !== 401 && (await import("./said.js").catch(() => undefined))?.translated(sentence);
+  throw new Trouble(status, words || sentence, (problem.type ?? "").replace("urn:carrel:", ""));
+}
+
+/** A refusal that was expected comes as 200: ExpectedRefusals.java. */
+function statusOf(answer) {
+  return Number(answer.headers.get("X-Carrel-Status") ?? answer.status);
 }
 
 function adjust(date) {
@@ -137,9 +150,9 @@ function adjust(date) {
 /** Who was signed out elsewhere is led to the page that says so, where no proxy signs them in again unasked. */
 export async function stillIn() {
   isLookingWhy = true;
-  const answer = await fetch(`${ROOT}/me`).catch(() => undefined);
+  const status = await fetch(`${ROOT}/me`, { headers: { "X-Carrel-Expects": "401" } }).then(statusOf, () => 0);
   isLookingWhy = false;
-  if (answer?.status === 401) toSignIn("out&");
+  if (status === 401) toSignIn("out&");
 }
 
 /** @param how `out&` says why, and stands over what other questions of this page find */

@@ -16,6 +16,7 @@ const KINDS = {
   sessions: ["session-asked", "session-started", "session-stop", "session-ended", "service-launch", "connection-end"],
   sharing: ["share-made", "share-joined", "share-ended", "join-asked", "join-answered", "log-read"],
   machines: ["node-drain", "node-invited", "node-join", "node-forget", "node-shut-out", "node-let-in", "node-metadata", "pool-change", "machine-wanted", "machine-end"],
+  published: ["published-changed", "published-deployed", "published-deleted"],
   house: ["course", "notice", "settings-read", "backup"],
 };
 /** outcomes that tell no more than the event's name */

@@ -83,11 +83,16 @@
   }
 
   async function read(path) {
-    const answer = await fetch(new URL(path, base), { headers: { Accept: "application/json" } });
-    if (!answer.ok) throw Object.assign(new Error("refused"), { status: answer.status });
+    const answer = await fetch(new URL(path, base), { headers: { Accept: "application/json", ...(path === "state" && { "X-Carrel-Expects": "401 404" }) } });
+    if (statusOf(answer) >= 300) throw Object.assign(new Error("refused"), { status: statusOf(answer) });
     const served = Date.parse(answer.headers.get("Date") ?? "");
     if (served && Math.abs(served - Date.now()) > 2000) skew = served - Date.now();
     return answer.json();
+  }
+
+  /** A refusal that was expected comes as 200: ExpectedRefusals.java. */
+  function statusOf(answer) {
+    return Number(answer.headers.get("X-Carrel-Status") ?? answer.status);
   }
 
   async function messages() {
@@ -400,11 +405,11 @@
   }
 
   async function post(verb, body) {
-    const headers = { "X-Carrel-Token": "bar", ...(body && { "Content-Type": "application/json" }) };
+    const headers = { "X-Carrel-Token": "bar", "X-Carrel-Expects": "401 404 409", ...(body && { "Content-Type": "application/json" }) };
     const before = state;
     const answer = await fetch(new URL(verb, base), { method: "POST", headers, body: body && JSON.stringify(body) });
     const news = await answer.json().catch(() => undefined);
-    if (!answer.ok) throw new Error(inWords(news?.detail ?? "") ?? news?.detail ?? t("failed"));
+    if (statusOf(answer) >= 300) throw new Error(inWords(news?.detail ?? "") ?? news?.detail ?? t("failed"));
     if (news?.state && state === before) state = news; // else what came meanwhile is newer
     return news;
   }

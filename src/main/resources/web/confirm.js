@@ -13,8 +13,8 @@ import { t } from "./words.js";
  * @return {Promise<T | undefined>} undefined when the question was left
  */
 export async function proven(user, work) {
-  // a request without one is sure to be refused, which browsers log as an error
-  if (!hasProved() && facts().password !== "none") return (await asked(user)) ? work() : undefined;
+  // a request without one is sure to be refused
+  if (!hasProved()) return (await asked(user)) ? work() : undefined;
   try {
     return await work();
   } catch (trouble) {

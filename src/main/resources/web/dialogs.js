@@ -60,14 +60,16 @@ export function showLog(session, title) {
   close.onclick = () => box.close();
   const read = async () => {
     try {
-      const log = await text(`/sessions/${session}/logs?lines=400`);
+      const log = await text(`/sessions/${session}/logs?lines=400`, 403, 404);
       const atEnd = lines.scrollTop + lines.clientHeight >= lines.scrollHeight - 8;
       lines.textContent = log || t("log.empty");
       if (atEnd) lines.scrollTop = lines.scrollHeight;
     } catch (trouble) {
-      const isGone = trouble instanceof Trouble && trouble.status === 404;
-      lines.textContent = isGone ? t("wait.gone") : trouble instanceof Error ? trouble.message : String(trouble);
-      if (isGone) clearInterval(timer);
+      const status = trouble instanceof Trouble ? trouble.status : 0;
+      const sentence = trouble instanceof Error ? trouble.message : String(trouble);
+      if (status === 403 || status === 404) clearInterval(timer);
+      if (status === 403) lines.textContent = (await import("./said.js")).translated(sentence) ?? sentence;
+      else lines.textContent = status === 404 ? t("wait.gone") : sentence;
     }
   };
   read();

@@ -3,9 +3,10 @@ import { facts } from "./api.js";
 import { h } from "./dom.js";
 import { frame } from "./frame.js";
 import { said } from "./said.js";
+import { whomToTell } from "./tell.js";
 import { at, t } from "./words.js";
 
-const { appTitle, sentence, endedAt, lastLines, startUrl, portalUrl } = facts();
+const { appTitle, sentence, endedAt, lastLines, appOwners, startUrl, portalUrl, reader } = facts();
 const main = frame({ wide: false, portalUrl });
 document.title = t("ended.title", { title: appTitle });
 
@@ -15,7 +16,7 @@ main.append(
     {},
     h("h1", {}, t("ended.heading", { title: appTitle })),
     sentence && h("p.cause", {}, endedAt && t("session.ended-at", { time: at(endedAt) }), said(sentence)),
-    endedAt && h("p.soft", {}, t("ended.files")),
+    appOwners ? !lastLines?.length && !appOwners.includes(reader) && whomToTell(appOwners) : endedAt && h("p.soft", {}, t("ended.files")),
     lastLines?.length > 0 && [h("h2", {}, t("log.last")), h("pre.log", { tabindex: "0" }, lastLines.join("\n"))],
     h(
       "div.row",

@@ -56,6 +56,6 @@ function row(session) {
     cell("from", at(session.since)),
     cell("until", at(session.endedAt), h("span.soft", {}, ` (${duration(took)})`)),
     cell("why", said(session.reason), session.log && h("details", {}, h("summary", {}, t("log.last")), h("pre.log", { tabindex: "0" }, session.log.join("\n")))),
-    cell("log", (me.admin || session.owner === me.user) && h("button.quiet", { type: "button", onclick: () => showLog(session.id, title), "aria-label": `${t("session.log")}: ${title}, ${at(session.endedAt)}` }, t("session.log"))),
+    cell("log", (me.admin || (session.appOwners ?? [session.owner]).includes(me.user)) && h("button.quiet", { type: "button", onclick: () => showLog(session.id, title), "aria-label": `${t("session.log")}: ${title}, ${at(session.endedAt)}` }, t("session.log"))),
   );
 }

@@ -3,7 +3,7 @@ import { facts, list, me as askMe, stillIn } from "./api.js";
 import { sign } from "./art.js";
 import { fill, h } from "./dom.js";
 import { connection, frame, nameTab, say, toast } from "./frame.js";
-import { isLive, isSilent, stateOf, stateWord, tile, titleOf } from "./session.js";
+import { isLive, isSilent, isTrial, stateOf, stateWord, tile, titleOf } from "./session.js";
 import { sessionRow } from "./sessionrow.js";
 import { follow } from "./stream.js";
 import { duration, n, t } from "./words.js";
@@ -171,6 +171,7 @@ function showMine() {
       h("h1", { id: "mine" }, t("home.mine")),
       open > 0 && h("p.soft", {}, n("home.running", open)),
       facts().manages && h("a.soft", { href: "/courses" }, t("home.courses")),
+      facts().publishes && h("a.soft", { href: "/published" }, t("home.published")),
       h("a.soft", { href: "/usage" }, t("home.usage")),
       h("a.soft", { href: "/account" }, t("account.title")),
     ),
@@ -192,7 +193,7 @@ function earlier(live) {
   const seen = new Set(live.map(keyOf));
   const endOf = ({ endedAt }) => endedAt ?? "";
   const lately = [...sessions.values()].filter((session) => !isLive(session)).sort((a, b) => endOf(b).localeCompare(endOf(a)));
-  return [...lately, ...past].filter((session) => !seen.has(keyOf(session)) && seen.add(keyOf(session)));
+  return [...lately, ...past].filter((session) => !isTrial(session) && !seen.has(keyOf(session)) && seen.add(keyOf(session)));
 }
 
 function announce(before, session) {

@@ -37,7 +37,7 @@ async function wait() {
   fill(sheet, h("h1", {}, t("join.asked", words)), h("p", { role: "status" }, t("join.waiting")), h("div.row", {}, h("a.button.plain", { href: "/admin" }, t("join.no"))));
   for (;;) {
     await new Promise((settle) => setTimeout(settle, LOOK_MS));
-    const sharing = await get(`/sessions/${session}/sharing`).catch((trouble) => (trouble.status === 404 ? { participants: [], asking: [] } : undefined));
+    const sharing = await get(`/sessions/${session}/sharing`, 404).catch((trouble) => (trouble.status === 404 ? { participants: [], asking: [] } : undefined));
     if (!sharing) continue;
     if (sharing.participants.some((/** @type {{ user: string }} */ { user }) => user === me.user)) return location.replace(sessionUrl);
     if (!sharing.asking.some((/** @type {{ user: string }} */ { user }) => user === me.user)) break;

@@ -3,6 +3,7 @@ import { get } from "./api.js";
 import { fill, h } from "./dom.js";
 import { nameTab, toast } from "./frame.js";
 import { t } from "./words.js";
+import { zoneHint } from "./zone.js";
 
 /** @typedef {{ items: any[], silent: string[], older?: string }} Found as the API answers */
 /** @typedef {(name: string, values?: Record<string, any>) => string} Words of one page: its columns, `title`, `about`, `none`, `silent` */
@@ -87,6 +88,7 @@ export function pastTable(main, path, { word, fields, always = {}, show }) {
   main.append(
     h("div.section-head", {}, h("h1", {}, word("title")), h("div.row.choose", { onchange: anew }, ...fields)),
     h("p.soft", {}, word("about")),
+    zoneHint(),
     missing,
     none,
     table,

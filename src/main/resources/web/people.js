@@ -132,9 +132,14 @@ async function dismiss(one) {
  * @param {(typed: FormData) => void} then
  */
 function ask(title, verb, fields, then) {
-  const form = /** @type {HTMLFormElement} */ (h("form", { method: "dialog" }, ...fields, h("div.row.end", {}, h("button.plain", { type: "button", onclick: () => box.close() }, t("frame.cancel")), h("button.primary", { type: "submit" }, verb))));
+  const form = /** @type {HTMLFormElement} */ (h("form", {}, ...fields, h("div.row.end", {}, h("button.plain", { type: "button", onclick: () => box.close() }, t("frame.cancel")), h("button.primary", { type: "submit" }, verb))));
   const box = dialog(title, form);
-  form.onsubmit = () => then(new FormData(form));
+  form.onsubmit = (event) => {
+    event.preventDefault();
+    // first, or the next dialog would give the focus back to a field of this one
+    box.close();
+    then(new FormData(form));
+  };
 }
 
 /**

@@ -36,9 +36,20 @@ export function isPersons(session) {
   return !session.owner.startsWith("_") || session.owner.startsWith("_visitor");
 }
 
+/** The start by which a new version of a published app is tried. */
+export function isTrial(session) {
+  return !!session.appOwners && session.name.startsWith("trial-");
+}
+
+export function previewOf(session) {
+  const number = session.appOwners && /^version-(\d+)$/.exec(session.name)?.[1];
+  return number && t("session.preview", { number });
+}
+
 export function titleOf(session, apps) {
   const title = apps.get(session.app)?.title ?? session.app;
-  return session.name === "default" || isWarm(session) || isShared(session) ? title : `${title} · ${session.name}`;
+  const name = isTrial(session) ? t("session.trial") : previewOf(session) || session.name;
+  return session.name === "default" || isWarm(session) || isShared(session) ? title : `${title} · ${name}`;
 }
 
 export function chip(session) {

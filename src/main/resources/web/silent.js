@@ -42,6 +42,6 @@ async function askAboutFiles() {
 
 /** Goes on when the machine is back, and when the time has come to begin anew. */
 async function look() {
-  const session = await get(sessionUrl).catch((trouble) => (trouble.status === 404 ? {} : undefined));
+  const session = await get(sessionUrl, 404).catch((trouble) => (trouble.status === 404 ? {} : undefined));
   if ((session && !session.silentSince) || (anewAt && now() > Date.parse(anewAt))) location.replace(startUrl);
 }

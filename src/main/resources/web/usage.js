@@ -3,6 +3,7 @@ import { facts, get, list, me as askMe } from "./api.js";
 import { fill, h, svg } from "./dom.js";
 import { frame, nameTab, toast } from "./frame.js";
 import { decimal, duration, money, n, now, percent, t } from "./words.js";
+import { zoneHint } from "./zone.js";
 
 /** From the bottom of a bar to its top. Who waits in line and what starts is of no use to anybody yet. */
 const PARTS = ["used", "idle", "warm", "booting"];
@@ -23,7 +24,7 @@ const chart = h("div.chart");
 const table = h("div.table-box");
 const none = h("p.empty", { hidden: true }, t("usage.none"));
 const filled = h("div.filled", {}, h("section.sheet.usage", { "aria-label": t("usage.over-time") }, chart, legend(), sums), table);
-main.append(h("div.section-head", {}, h("h1", {}, t(me.admin ? "usage.title" : "usage.mine")), h("div.row.choose", {}, me.admin && what, span, me.admin && by)), missing, none, filled);
+main.append(h("div.section-head", {}, h("h1", {}, t(me.admin ? "usage.title" : "usage.mine")), h("div.row.choose", {}, me.admin && what, span, me.admin && by)), zoneHint(), missing, none, filled);
 
 let asked = 0;
 /** titles of apps, by their ids */

@@ -19,8 +19,8 @@ function start() {
   follow(`${beside}/events`, { state: found });
   // a stream that something between us holds back must not hold the page
   setInterval(async () => {
-    const answer = await fetch(`${beside}/state`, { headers: { Accept: "application/json" } }).catch(() => undefined);
-    if (answer?.ok) found(await answer.json());
+    const answer = await fetch(`${beside}/state`, { headers: { Accept: "application/json", "X-Carrel-Expects": "401 404" } }).catch(() => undefined);
+    if (answer?.ok && !answer.headers.has("X-Carrel-Status")) found(await answer.json());
     else if (answer) go(); // the page itself says what is wrong
   }, pauseMs);
   const bar = document.querySelector("progress");
@@ -49,7 +49,7 @@ function go() {
 
 /** Asks again, and changes only what is new: a reader hears a new place once. */
 async function line() {
-  const answer = await fetch(here, { headers: { Accept: "text/html" }, redirect: "manual" }).catch(() => undefined);
+  const answer = await fetch(here, { headers: { Accept: "text/html", "X-Carrel-Expects": "503" }, redirect: "manual" }).catch(() => undefined);
   if (answer?.type === "opaqueredirect") return location.replace(here);
   if (answer) {
     const fresh = new DOMParser().parseFromString(await answer.text(), "text/html");

@@ -6,11 +6,13 @@ import { connection, frame, say } from "./frame.js";
 import { copyReport } from "./report.js";
 import { said, translated } from "./said.js";
 import { follow } from "./stream.js";
+import { whomToTell } from "./tell.js";
 import { duration, n, now, t } from "./words.js";
 
 const STAGES = ["reserved", "queued", "fetching", "starting", "answering", "ready"];
-const { session: id, appTitle, name, since, usualMs, eventsUrl, startUrl, landing, me } = facts();
+const { session: id, appTitle, name, since, usualMs, eventsUrl, startUrl, landing, appOwners, me } = facts();
 const title = name && name !== "default" ? `${appTitle} · ${name}` : appTitle;
+const mayRead = !appOwners || me.admin || appOwners.includes(me.user);
 const main = frame({ me, wide: false });
 const online = connection(main);
 
@@ -37,12 +39,12 @@ const leave = follow(eventsUrl, {
 look();
 // a stream that is silent or held back by something between us must not hold the page
 setInterval(look, 5000);
-setInterval(read, 3000);
+if (mayRead) setInterval(read, 3000);
 
 /** "Loading 4 GB of data…" says more than a clock. */
 async function read() {
   if (seen.stage !== "answering" && seen.stage !== "starting") return;
-  const lines = (await text(`/sessions/${id}/logs?lines=5`).catch(() => "")).split("\n").filter((line) => line.trim());
+  const lines = (await text(`/sessions/${id}/logs?lines=5`, 403, 404).catch(() => "")).split("\n").filter((line) => line.trim());
   printed.textContent = lines.at(-1) ?? "";
 }
 
@@ -50,7 +52,7 @@ async function read() {
 async function look() {
   if (seen.stage === "failed" || seen.moving) return;
   try {
-    onSession(await get(`/sessions/${id}`));
+    onSession(await get(`/sessions/${id}`, 404));
   } catch (trouble) {
     if (trouble.status === 404) onProgress("failed", { words: t("wait.gone") });
   }
@@ -94,6 +96,7 @@ function done() {
 }
 
 function words(stage) {
+  if (stage === "fetching" && appOwners) return t("wait.files");
   if (stage === "fetching" && seen.stage === "fetching") return t("wait.fetched", { percent: seen.percent });
   return stage === "queued" && seen.stage === "queued" && seen.ahead > 0 ? n("wait.ahead", seen.ahead) : t(`wait.stage.${stage}`);
 }
@@ -158,6 +161,7 @@ function fail() {
       h("p.cause", {}, seen.sentence ? said(seen.sentence) : (seen.plain ?? t("wait.no-cause"))),
       h("p.soft", {}, t("wait.after", { time: duration(now() - seen.since) })),
     ),
+    !mayRead && whomToTell(appOwners),
     seen.log?.length > 0 && [h("h2", {}, t("log.last")), h("pre.log", { tabindex: "0" }, seen.log.join("\n"))],
     h("div.row", {}, h("a.button.primary", { href: startUrl }, t("wait.again")), seen.log?.length > 0 && h("button.plain", { type: "button", onclick: copy }, t("bar.copy")), h("a.button.plain", { href: "/" }, t("wait.back"))),
   );

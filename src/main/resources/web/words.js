@@ -1,8 +1,8 @@
 // The words of the pages, and how times and sizes are written in the reader's language.
 
 const language = document.documentElement.lang || "en";
-// what everybody reads; some pages name a second file
-const files = ["", document.documentElement.dataset.words].filter((part) => part != null);
+// what everybody reads; some pages name more files
+const files = ["", ...(document.documentElement.dataset.words?.split(" ") ?? [])];
 const bundle = Object.assign({}, ...(await Promise.all(files.map(load))));
 // a British reader of the English page has another clock than an American one
 const locale = navigator.languages?.find((tag) => tag.split("-")[0] === language) ?? language;
@@ -11,9 +11,12 @@ const relative = new Intl.RelativeTimeFormat(language, { numeric: "auto" });
 const clock = new Intl.DateTimeFormat(locale, { hour: "numeric", minute: "2-digit" });
 const dayAndClock = new Intl.DateTimeFormat(locale, { weekday: "short", hour: "numeric", minute: "2-digit" });
 const dateAndClock = new Intl.DateTimeFormat(locale, { day: "numeric", month: "short", hour: "numeric", minute: "2-digit" });
+const dateAndYear = new Intl.DateTimeFormat(locale, { day: "numeric", month: "short", year: "numeric" });
 const plain = new Intl.NumberFormat(language, { maximumFractionDigits: 0 });
 const cents = new Intl.NumberFormat(language, { minimumFractionDigits: 2, maximumFractionDigits: 2 });
 const fine = new Intl.NumberFormat(language, { maximumFractionDigits: 1 });
+/** beyond half a year, a date without its year is taken for the nearer one */
+const YEARLESS_DAYS_MOST = 182;
 
 /** milliseconds by which the server's clock is ahead of this one; set by api.js */
 export const skew = { ms: 0 };
@@ -57,13 +60,14 @@ export function ago(instant) {
   return relative.format(Math.round(seconds / 86400), "day");
 }
 
-/** The time of day, with the day when that isn't today: "yesterday 18:07", "Mon 18:07", "3 Dec, 18:07". */
+/** The time of day, with the day when that isn't today: "yesterday 18:07", "Mon 18:07", "3 Dec, 18:07"; far away only "3 Dec 2027". */
 export function at(instant) {
   const time = Date.parse(instant);
   const midnight = (when) => new Date(when).setHours(0, 0, 0, 0);
   const days = Math.round((midnight(time) - midnight(now())) / 86400e3);
   if (days === 0) return clock.format(time);
   if (Math.abs(days) === 1) return `${relative.format(days, "day")} ${clock.format(time)}`;
+  if (Math.abs(days) > YEARLESS_DAYS_MOST) return dateAndYear.format(time);
   return (Math.abs(days) < 7 ? dayAndClock : dateAndClock).format(time);
 }
 

@@ -8,6 +8,11 @@ if (nzchar(Sys.getenv("TEST_FILTER")))
     response
   })
 
+if (nzchar(Sys.getenv("TEST_COMPILER")))
+  trace("cmpfun", where = asNamespace("compiler"), print = FALSE, quote(
+    if (exists("put_in_front", environment(f))) message("OURS COMPILED ", deparse(f)[1])
+  ))
+
 pages <- 0
 
 ui <- fluidPage(textOutput("uploads"), downloadLink("report", "Report"), sliderInput("n", "N", 1, 9, 5))
@@ -29,6 +34,7 @@ server <- function(input, output, session) {
   observeEvent(input$blob, session$sendBinaryMessage("blob", as.raw(255:0)))
   observeEvent(input$random, tell("random", runif(1)))
   observeEvent(input$memory, tell("memory", round(sum(gc()[, 2]))))
+  observeEvent(input$timer, tell("timer", any(vapply(later:::list_queue(), function(one) one$when > 0, TRUE))))
   observeEvent(input$close, session$close())
   observeEvent(input$fail, stop("as the test wished"))
   observeEvent(input$sanitized, {

@@ -172,7 +172,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         this.orphans = new OrphanWorkloads(agentParts, adoption.orphans());
         this.parentKeeper = new ParentKeeper(agentParts, board, appCatalog);
         this.warm = new WarmKeeper(agentParts, board, appCatalog, parentKeeper);
-        this.effectRunner = new EffectRunner(agentParts, board, usual, parentKeeper);
+        this.effectRunner = new EffectRunner(agentParts, board, appCatalog, usual, parentKeeper);
         this.authority = new Authority(start.next(), time, board, effectRunner::carryOut, state -> facts(state, now));
         this.guests = new GuestMonitor(agentParts);
         this.sessionMonitor = new SessionMonitor(agentParts, board, appCatalog, authority, guests);
@@ -294,6 +294,11 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
     @Override
     public Feed<View> follow() {
         return board.follow();
+    }
+
+    @Override
+    public Feed<View> follow(Owner owner) {
+        return board.follow(owner);
     }
 
     /// What the ledger asks of a session. Never blocks.

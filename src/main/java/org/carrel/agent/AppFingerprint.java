@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.carrel.domain.app.App;
+import org.carrel.domain.app.Published;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.SessionId;
@@ -56,7 +57,16 @@ final class AppFingerprint {
                         app.demand().toString() + app.limits(),
                         app.start().word(),
                         app.launching().container().toString(),
-                        edition.orElse("")));
+                        edition.orElse("")
+                                + app.launching()
+                                        .published()
+                                        .map(AppFingerprint::secrets)
+                                        .orElse("")));
+    }
+
+    /// Tells whether they have changed, and nothing of them: the digest is in a session's name.
+    private static String secrets(Published published) {
+        return published.release() + published.secrets().hashCode();
     }
 
     private static String digest(NodeName node, Plan plan, List<String> files, List<String> more) {

@@ -11,6 +11,7 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.user.Owner.Role;
+import org.carrel.port.AppCatalog;
 import org.carrel.port.Views;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,10 +33,11 @@ final class EffectRunner implements AutoCloseable {
 
     private volatile boolean closed;
 
-    EffectRunner(AgentParts agentParts, Views views, StartTimes usual, ParentKeeper parentKeeper) {
+    EffectRunner(
+            AgentParts agentParts, Views views, AppCatalog appCatalog, StartTimes usual, ParentKeeper parentKeeper) {
         this.agentParts = agentParts;
         this.usual = usual;
-        this.start = new SessionStart(agentParts, views, patient, parentKeeper);
+        this.start = new SessionStart(agentParts, views, appCatalog, patient, parentKeeper);
         this.stop = new SessionStop(agentParts);
     }
 

@@ -52,7 +52,7 @@ final class NewSessions {
 
     /// See `Agent.begin`.
     Begun begin(SessionKey key, RequestId once) throws InterruptedException {
-        Optional<AppCatalog.Entry> entry = appCatalog.find(key.app());
+        Optional<AppCatalog.Entry> entry = appCatalog.find(key);
         Optional<String> obstacle = obstacle(key, entry, Selection.NONE);
         if (entry.isEmpty() || obstacle.isPresent()) {
             // what keeps new sessions from starting is no reason to hide a running one
@@ -105,7 +105,7 @@ final class NewSessions {
     Optional<NodeAnswer> answer(PlacementCall call) throws InterruptedException {
         return switch (call) {
             case PlacementCall.Look(var ask, var selection) -> {
-                Optional<AppCatalog.Entry> entry = appCatalog.find(ask.key().app());
+                Optional<AppCatalog.Entry> entry = appCatalog.find(ask.key());
                 Optional<String> obstacle = obstacle(ask.key(), entry, selection);
                 if (entry.isPresent())
                     guests.expect(ask.key().owner(), entry.get().app());
@@ -130,7 +130,7 @@ final class NewSessions {
 
     private Optional<NodeAnswer> reserve(PlacementCall.Reserve reserve) throws InterruptedException {
         SessionKey key = reserve.key();
-        Optional<AppCatalog.Entry> entry = appCatalog.find(key.app());
+        Optional<AppCatalog.Entry> entry = appCatalog.find(key);
         Optional<String> obstacle = obstacle(key, entry, reserve.selection());
         if (entry.isPresent() && obstacle.isEmpty()) {
             guests.expect(key.owner(), entry.get().app());

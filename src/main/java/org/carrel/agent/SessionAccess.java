@@ -1,7 +1,6 @@
 package org.carrel.agent;
 
 import java.io.IOException;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,8 +89,9 @@ final class SessionAccess implements Admission {
     }
 
     private Optional<Participant> participant(Session session, Principal by) {
-        Instant now = time.instant();
-        return session.sharing().participant(by.user()).filter(it -> now.isBefore(it.until()));
+        return session.sharing()
+                .participant(by.user())
+                .filter(it -> time.instant().isBefore(it.until()));
     }
 
     private Optional<ShareRole> role(Session session, Principal by) {

@@ -20,6 +20,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.carrel.domain.app.App;
+import org.carrel.domain.app.Published;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.node.NodeEvent;
@@ -42,11 +43,13 @@ import org.carrel.kind.KindDriver;
 import org.carrel.kind.KindDriver.Plan;
 import org.carrel.kind.KindDriver.Probe;
 import org.carrel.kind.KindDriver.Site;
+import org.carrel.launch.HiddenStart;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
 import org.carrel.launch.Launcher.Life;
 import org.carrel.launch.Launcher.Listener;
+import org.carrel.port.AppCatalog;
 import org.carrel.port.SessionExtras.Pieces;
 import org.carrel.port.View;
 import org.carrel.port.Views;
@@ -70,6 +73,9 @@ final class SessionStart {
     /// of files of an app: a disk that sleeps needs ten seconds to wake
     private static final Duration APP_TIMEOUT = Duration.ofSeconds(20);
 
+    /// for the files of a published app, before its user is told that they are on their way
+    private static final Duration RELEASE_PATIENCE = Duration.ofSeconds(1);
+
     /// in a session's own directory
     static final String ACCESS_TOKEN = "access-token";
 
@@ -80,13 +86,20 @@ final class SessionStart {
 
     private final AgentParts agentParts;
     private final Views views;
+    private final AppCatalog appCatalog;
     private final ExecutorService threads;
     private final ParentKeeper parentKeeper;
     private final FileWait files;
 
-    SessionStart(AgentParts agentParts, Views views, ExecutorService threads, ParentKeeper parentKeeper) {
+    SessionStart(
+            AgentParts agentParts,
+            Views views,
+            AppCatalog appCatalog,
+            ExecutorService threads,
+            ParentKeeper parentKeeper) {
         this.agentParts = agentParts;
         this.views = views;
+        this.appCatalog = appCatalog;
         this.threads = threads;
         this.parentKeeper = parentKeeper;
         this.files = new FileWait(threads, agentParts.reports());
@@ -103,7 +116,7 @@ final class SessionStart {
             Launcher launcher = agentParts.launcher(app);
             if (!isFetched(id, app, launcher)) return;
             if (driver.keepsFiles(app)) {
-                Owner user = account(driver.runsAs(app, session.owner()), id);
+                Owner user = account(app, driver.runsAs(app, session.owner()), id);
                 files.await(id, () -> {
                     launcher.awaitHome(user);
                     return user;
@@ -134,7 +147,11 @@ final class SessionStart {
             agentParts.failpoint().at("after intent");
             runtime.launching(agentParts.time().instant());
             Pieces outfit = outfit(session, app, plan, isOnesOwn(session, app, driver), launcher);
-            Handle handle = launcher.launch(spec(session, app, driver, endpoint, signOn, plan, outfit));
+            LaunchSpec spec = spec(session, app, driver, endpoint, signOn, plan, outfit);
+            Handle handle = launcher.launch(app.launching()
+                    .published()
+                    .map(it -> HiddenStart.of(spec, it.secrets(), launcher.directory(id)))
+                    .orElse(spec));
             agentParts.failpoint().at("after launch");
             // a handle that can't be written is no reason to kill: the scan finds the workload by its marker
             agentParts.keep(runtime, known -> known.launched(handle));
@@ -181,21 +198,32 @@ final class SessionStart {
                 : Map.of("CUDA_VISIBLE_DEVICES", names, "CUDA_DEVICE_ORDER", "PCI_BUS_ID");
     }
 
-    /// Whether its processes are its user's alone: those of warm, shared and forked sessions have accounts of their
-    /// own, and a server that runs already has its own rules.
+    /// Whether its processes are its user's alone: those of warm, shared, forked and published ones have accounts of
+    /// their own, and a server that runs already has its own rules.
     private static boolean isOnesOwn(Session session, App app, KindDriver driver) {
         return session.owner() instanceof UserId
                 && app.attachment().isEmpty()
+                && app.launching().published().isEmpty()
                 && driver.runsAs(app, session.owner()).equals(session.owner());
     }
 
     /// @return false when nobody waits for it any more
     private boolean isFetched(SessionId id, App app, Launcher launcher) throws LaunchException, InterruptedException {
         boolean[] told = {false};
-        launcher.prepare(app, percent -> {
+        Launcher.Fetched fetched = percent -> {
             told[0] = true;
             agentParts.reports().tell(new NodeEvent.Fetching(id, OptionalInt.of(percent)));
-        });
+        };
+        launcher.prepare(app, fetched);
+        Optional<Published> published = app.launching().published();
+        try {
+            while (published.isPresent() && !appCatalog.awaitFiles(published.get(), RELEASE_PATIENCE)) {
+                if (!isStarting(id)) return false;
+                fetched.say(0);
+            }
+        } catch (IOException lacking) {
+            throw new LaunchException(String.valueOf(lacking.getMessage()), lacking);
+        }
         if (!told[0]) return true;
         agentParts.reports().tell(new NodeEvent.Fetching(id, OptionalInt.empty()));
         return isStarting(id);
@@ -456,9 +484,12 @@ final class SessionStart {
     }
 
     /// A visitor comes once, whose a warm session will be nobody knows, and a shared one is many's: nothing that one
-    /// of them leaves is ever another's.
-    private static Owner account(Owner owner, SessionId id) {
-        boolean once = owner instanceof Visitor || owner.is(Role.WARM) || owner.is(Role.SHARED);
+    /// of them leaves is ever another's. A publisher's code never runs as who uses it.
+    private static Owner account(App app, Owner owner, SessionId id) {
+        boolean once = app.launching().published().isPresent()
+                || owner instanceof Visitor
+                || owner.is(Role.WARM)
+                || owner.is(Role.SHARED);
         return once ? new Visitor(id.value()) : owner;
     }
 
@@ -484,7 +515,7 @@ final class SessionStart {
                 : app.limits();
         return new LaunchSpec(
                 session.id(),
-                account(driver.runsAs(app, session.owner()), session.id()),
+                account(app, driver.runsAs(app, session.owner()), session.id()),
                 plan.argv(),
                 outfit.environment(),
                 plan.directory(),

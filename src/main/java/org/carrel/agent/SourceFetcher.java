@@ -24,14 +24,14 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Source;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.ResourceLimits;
-import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner.Role;
+import org.carrel.launch.Errands;
+import org.carrel.launch.Errands.Errand;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
@@ -39,8 +39,7 @@ import org.carrel.launch.Launcher.Life;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Fetches files of apps: each by a workload of its own, under the app's own user, never under this program's. What is
-/// under way is noted, so that the next program ends and removes what this one couldn't.
+/// Fetches files of apps: each by a workload of its own, under the app's own user, never under this program's.
 final class SourceFetcher {
     static final Duration MOST = Duration.ofHours(1);
     private static final Duration LOOK_EVERY = Duration.ofMillis(250);
@@ -54,43 +53,20 @@ final class SourceFetcher {
     private static final String PREPARING = "preparing: ";
 
     private static final Pattern REASON = Pattern.compile("(?i)(fatal|error)\\b");
-    /// without them some networks have no way out
-    private static final List<String> PROXIES =
-            List.of("http_proxy", "https_proxy", "no_proxy", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY");
 
     private static final Logger log = LoggerFactory.getLogger(SourceFetcher.class);
 
     private final Launcher launcher;
-    private final Path notes;
-    private final Path run;
+    private final Errands errands;
 
-    private SourceFetcher(Launcher launcher, Path notes, Path run) {
+    private SourceFetcher(Launcher launcher, Errands errands) {
         this.launcher = launcher;
-        this.notes = notes;
-        this.run = run;
+        this.errands = errands;
     }
 
-    /// @param notes a directory for them, made when missing
+    /// As `Errands.open`.
     static SourceFetcher open(Launcher launcher, Path notes, Path run) throws IOException {
-        Files.createDirectories(notes);
-        SourceFetcher sourceFetcher = new SourceFetcher(launcher, notes, run);
-        sourceFetcher.endLeft();
-        return sourceFetcher;
-    }
-
-    private void endLeft() throws IOException {
-        List<Path> left;
-        try (Stream<Path> all = Files.list(notes)) {
-            left = all.toList();
-        }
-        if (left.isEmpty()) return;
-        Map<SessionId, Handle> running = new HashMap<>();
-        for (Launcher.Found found : launcher.scan()) running.put(found.id(), found.handle());
-        for (Path note : left) {
-            SessionId id = new SessionId(note.getFileName().toString());
-            log.info("fetch of an earlier program ends session={}", id);
-            end(id, Optional.ofNullable(running.get(id)));
-        }
+        return new SourceFetcher(launcher, Errands.open(launcher, notes, run));
     }
 
     /// Names the directory of what a source gives, by all that it depends on.
@@ -140,30 +116,20 @@ final class SourceFetcher {
     /// @return why it failed
     Optional<String> fetch(App app, Source source, Path target, List<Path> unneeded, Consumer<String> told)
             throws InterruptedException {
-        SessionId id = AgentParts.newId();
-        Optional<Handle> handle = Optional.empty();
         log.info("fetch begins app={} from={} revision={}", app.id(), source.address(), source.revision());
         told.accept("its files are being fetched");
         Optional<String> failure;
-        try {
-            Files.createFile(notes.resolve(id.value()));
-            handle = Optional.of(launcher.launch(spec(id, app, source, target, unneeded)));
-            failure = follow(id, handle.get(), told);
+        try (Errand errand = errands.begin((id, endpoint) -> spec(id, endpoint, app, source, target, unneeded))) {
+            failure = follow(errand, told);
         } catch (LaunchException | IOException broken) {
             failure = Optional.of(String.valueOf(broken.getMessage()));
-        } finally {
-            try {
-                end(id, handle);
-            } catch (IOException left) {
-                log.warn("fetch left something behind session={} cause=\"{}\"", id, left.toString());
-            }
         }
         if (failure.isPresent()) log.warn("not fetched app={} cause=\"{}\"", app.id(), failure.get());
         else log.info("fetched app={} directory={}", app.id(), target);
         return failure;
     }
 
-    private LaunchSpec spec(SessionId id, App app, Source source, Path target, List<Path> unneeded) {
+    private LaunchSpec spec(SessionId id, Endpoint endpoint, App app, Source source, Path target, List<Path> unneeded) {
         List<String> command = new ArrayList<>(List.of(
                 "sh",
                 launcher.directory(id).resolve("fetch").toString(),
@@ -173,14 +139,14 @@ final class SourceFetcher {
                 source.revision()));
         command.addAll(source.prepare());
         Map<String, String> environment = new HashMap<>(app.environment());
-        proxies(System.getenv()).forEach(environment::putIfAbsent);
+        Errands.proxies(System.getenv()).forEach(environment::putIfAbsent);
         return new LaunchSpec(
                 id,
                 Role.ITSELF.of(app.id().value()),
                 command,
                 environment,
                 "",
-                new Endpoint.Unix(run.resolve(id.value()).resolve("s").toString()),
+                endpoint,
                 Map.of(
                         "fetch",
                         SCRIPT,
@@ -189,27 +155,17 @@ final class SourceFetcher {
                 LIMITS);
     }
 
-    /// This program's, but none with a password: the app's own code runs in the same environment.
-    static Map<String, String> proxies(Map<String, String> environment) {
-        Map<String, String> open = new HashMap<>(environment);
-        open.keySet().retainAll(PROXIES);
-        if (open.values().removeIf(value -> value.contains("@")))
-            log.warn("proxy with a password not used for files of apps next=\"name one without in the app's env\"");
-        return open;
-    }
-
-    private Optional<String> follow(SessionId id, Handle handle, Consumer<String> told)
-            throws IOException, InterruptedException {
+    private Optional<String> follow(Errand errand, Consumer<String> told) throws IOException, InterruptedException {
         long began = System.nanoTime();
-        while (launcher.look(handle) instanceof Life.Alive) {
+        while (errand.life() instanceof Life.Alive) {
             if (System.nanoTime() - began > MOST.toNanos())
-                return Optional.of("it took more than " + MOST.toMinutes() + " min; last: " + said(id));
-            told.accept("its files are being fetched: " + said(id));
+                return Optional.of("it took more than " + MOST.toMinutes() + " min; last: " + said(errand));
+            told.accept("its files are being fetched: " + said(errand));
             Thread.sleep(LOOK_EVERY);
         }
-        return launcher.look(handle) instanceof Life.Exited(var status) && status == 0
+        return errand.life() instanceof Life.Exited(var status) && status == 0
                 ? Optional.empty()
-                : Optional.of(shown(reason(lines(id))));
+                : Optional.of(shown(reason(lines(errand))));
     }
 
     /// Why it failed: git, R and pip say it first and then what follows from it.
@@ -226,8 +182,8 @@ final class SourceFetcher {
         return lines.getLast();
     }
 
-    private String said(SessionId id) throws IOException {
-        return shown(lines(id).getLast());
+    private static String said(Errand errand) throws IOException {
+        return shown(lines(errand).getLast());
     }
 
     private static String shown(String line) {
@@ -237,9 +193,9 @@ final class SourceFetcher {
 
     /// The last ones of its output; where git and others write how far they are again and again, each time counts as
     /// one.
-    private List<String> lines(SessionId id) throws IOException {
+    private static List<String> lines(Errand errand) throws IOException {
         ByteBuffer end = ByteBuffer.allocate(LAST_BYTES);
-        try (FileChannel log = FileChannel.open(launcher.log(id))) {
+        try (FileChannel log = FileChannel.open(errand.log())) {
             log.read(end, Math.max(0, log.size() - LAST_BYTES));
         }
         List<String> lines = new String(end.array(), 0, end.position(), StandardCharsets.UTF_8)
@@ -247,13 +203,6 @@ final class SourceFetcher {
                 .filter(line -> !line.isBlank())
                 .toList();
         return lines.isEmpty() ? List.of("it has begun") : lines;
-    }
-
-    private void end(SessionId id, Optional<Handle> handle) throws IOException {
-        // with all that it has started
-        if (handle.isPresent()) launcher.clean(id, handle.get());
-        launcher.forget(id);
-        Files.deleteIfExists(notes.resolve(id.value()));
     }
 
     private static final String SCRIPT = script();

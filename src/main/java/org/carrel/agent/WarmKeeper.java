@@ -35,6 +35,7 @@ import org.carrel.kind.KindDriver;
 import org.carrel.launch.LaunchException;
 import org.carrel.port.AppCatalog;
 import org.carrel.port.Begun;
+import org.carrel.port.Cadence;
 import org.carrel.port.NodeFacts;
 import org.carrel.port.Troubles;
 import org.carrel.port.Views;
@@ -113,6 +114,11 @@ final class WarmKeeper implements Troubles, AutoCloseable {
                 ? agentParts.filesOf(app).map(files -> loaded(app, driver, files))
                 : Optional.ofNullable(shelf.kept().get(app.id()))
                         .filter(kept -> kept.app().choices().equals(app.choices()))
+                        // a trial or a preview is of another version than the warm ones
+                        .filter(kept -> kept.app()
+                                .launching()
+                                .published()
+                                .equals(app.launching().published()))
                         .map(Kept::loaded);
     }
 
@@ -130,6 +136,7 @@ final class WarmKeeper implements Troubles, AutoCloseable {
     }
 
     private void run(Node node, WarmWanted wanted) {
+        Cadence cadence = new Cadence();
         try {
             while (!Thread.currentThread().isInterrupted()) {
                 boolean any = true;
@@ -138,7 +145,7 @@ final class WarmKeeper implements Troubles, AutoCloseable {
                 } catch (RuntimeException broken) {
                     log.error("warm sessions could not be looked after", broken);
                 }
-                Thread.sleep(any ? LOOK_EVERY : REST);
+                Thread.sleep(any ? LOOK_EVERY : cadence.pause(REST));
             }
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();

@@ -18,6 +18,8 @@ public final class ApiClient {
     private static final int MAX_ANSWER = 64 * 1024 * 1024;
     private static final Duration SILENCE = Duration.ofSeconds(30);
     private static final Duration STREAM_SILENCE = Duration.ofSeconds(60);
+    /// the server reads all of an archive again before it answers
+    private static final Duration UPLOAD_SILENCE = Duration.ofMinutes(5);
 
     private final ServerAddress address;
     private final Optional<String> authorization;
@@ -83,6 +85,18 @@ public final class ApiClient {
         return Json.readAnswer(send("POST", path, file, "application/json", "Content-Type: " + mediaType), type);
     }
 
+    /// For what is too large to be held in memory.
+    public <T> T upload(String path, String mediaType, Upload content, Class<T> type) throws IOException {
+        List<String> fields = fields("application/json");
+        fields.add("Content-Type: " + mediaType);
+        return Json.readAnswer(answer(HttpExchange.upload(address, tls, path, fields, content, UPLOAD_SILENCE)), type);
+    }
+
+    /// The answer is not read.
+    public void patch(String path, Object body) throws IOException {
+        send("PATCH", path, Json.bytes(body), "application/json");
+    }
+
     public <T> T delete(String path, Class<T> type) throws IOException {
         return Json.readAnswer(send("DELETE", path, new byte[0], "application/json"), type);
     }
@@ -116,7 +130,11 @@ public final class ApiClient {
     private byte[] send(String method, String path, byte[] body, String accept, String... more) throws IOException {
         List<String> fields = fields(accept);
         fields.addAll(List.of(more));
-        try (HttpExchange exchange = HttpExchange.send(address, tls, method, path, fields, body, SILENCE)) {
+        return answer(HttpExchange.send(address, tls, method, path, fields, body, SILENCE));
+    }
+
+    private static byte[] answer(HttpExchange exchange) throws IOException {
+        try (exchange) {
             if (exchange.status() < 200 || exchange.status() > 299) throw error(exchange);
             return readAll(exchange.body());
         }
@@ -133,8 +151,19 @@ public final class ApiClient {
     private static ApiException error(HttpExchange exchange) throws IOException {
         byte[] body = readAll(exchange.body());
         boolean ours = exchange.header("Content-Type").orElse("").startsWith(ApiWords.PROBLEM_TYPE);
-        Optional<Problem> problem = ours ? Optional.of(Json.readAnswer(body, Problem.class)) : Optional.empty();
+        Optional<Problem> problem =
+                ours ? Optional.of(Json.readAnswer(body, Problem.class)) : ofConnect(exchange, body);
         return new ApiException(exchange.status(), problem, exchange.header("Location"));
+    }
+
+    /// The interface for publishing clients says `{"code": 4, "error": "a sentence"}`.
+    private static Optional<Problem> ofConnect(HttpExchange exchange, byte[] body) {
+        try {
+            return Optional.ofNullable(Json.readTree(body).path("error").textValue())
+                    .map(sentence -> new Problem("about:blank", sentence, exchange.status(), null, null));
+        } catch (IOException noJson) {
+            return Optional.empty();
+        }
     }
 
     private static byte[] readAll(InputStream body) throws IOException {

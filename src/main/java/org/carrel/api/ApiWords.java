@@ -36,7 +36,11 @@ public final class ApiWords {
 
     public static final String COURSES = ROOT + "/courses";
     public static final String COURSE_OPTIONS = ROOT + "/course-options";
+    /// apps that users have put here
+    public static final String PUBLISHED = ROOT + "/published";
+
     public static final String TOKENS = ROOT + "/tokens";
+    public static final String SIGNED_TOKENS = ROOT + "/signed-tokens";
     /// only through the node's own socket
     public static final String INVITATIONS = ROOT + "/invitations";
     /// only through the node's own socket

@@ -1,6 +1,7 @@
 package org.carrel.api;
 
 import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.EOFException;
@@ -15,6 +16,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -33,12 +35,19 @@ public final class HttpExchange implements Closeable {
     private static final int MAX_LINE = 16 * 1024;
     private static final int MAX_HEADERS = 100;
     private static final Duration CONNECT = Duration.ofSeconds(10);
+    private static final String CHUNKED = "Transfer-Encoding: chunked";
+    private static final int CHUNK_BUFFER = 128 * 1024;
 
     private final Closeable connection;
     private final InputStream in;
     private int status;
     private final Map<String, String> headers = new HashMap<>();
     private InputStream body = InputStream.nullInputStream();
+
+    private interface Sending {
+        /// @param connection closing it ends a write that hangs
+        void writeTo(OutputStream out, Closeable connection) throws IOException;
+    }
 
     private HttpExchange(Closeable connection, InputStream in) {
         this.connection = connection;
@@ -58,9 +67,38 @@ public final class HttpExchange implements Closeable {
             byte[] content,
             Duration silence)
             throws IOException {
-        byte[] head = head(to.authority(), method, target, fields, content);
+        return send(to, tls, silence, whole(head(to.authority(), method, target, fields, content), content));
+    }
+
+    /// A `POST` whose body goes in chunks. A server that refuses it before its end is still heard.
+    /// @param fields with the `Content-Type`
+    static HttpExchange upload(
+            ServerAddress to,
+            Optional<SSLContext> tls,
+            String target,
+            List<String> fields,
+            Upload content,
+            Duration silence)
+            throws IOException {
+        List<String> all = new ArrayList<>(fields);
+        all.add(CHUNKED);
+        byte[] head = head(to.authority(), "POST", target, all, new byte[0]);
+        return send(to, tls, silence, (out, connection) -> {
+            out.write(head);
+            ChunkedOutput chunks = new ChunkedOutput(new BufferedOutputStream(out, CHUNK_BUFFER), connection, silence);
+            try {
+                content.writeTo(chunks);
+                chunks.finish();
+            } catch (IOException failed) {
+                if (!chunks.isBroken()) throw failed;
+            }
+        });
+    }
+
+    private static HttpExchange send(ServerAddress to, Optional<SSLContext> tls, Duration silence, Sending request)
+            throws IOException {
         return switch (to) {
-            case ServerAddress.Web web -> answered(over(web, tls, silence, head, content));
+            case ServerAddress.Web web -> answered(over(web, tls, silence, request));
             case ServerAddress.Local(var socket) -> {
                 SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
                 try {
@@ -69,7 +107,7 @@ public final class HttpExchange implements Closeable {
                     channel.close();
                     throw broken;
                 }
-                yield answered(over(channel, silence, head, content));
+                yield answered(over(channel, silence, request));
             }
         };
     }
@@ -78,7 +116,7 @@ public final class HttpExchange implements Closeable {
     public static HttpExchange send(
             SocketChannel over, String method, String target, List<String> fields, byte[] content, Duration silence)
             throws IOException {
-        return answered(over(over, silence, head("localhost", method, target, fields, content), content));
+        return answered(over(over, silence, whole(head("localhost", method, target, fields, content), content)));
     }
 
     private static HttpExchange answered(HttpExchange exchange) throws IOException {
@@ -119,22 +157,22 @@ public final class HttpExchange implements Closeable {
         }
         boolean isTyped = fields.stream().anyMatch(field -> field.startsWith("Content-Type:"));
         if (content.length > 0 && !isTyped) head.append("Content-Type: application/json\r\n");
-        if (content.length > 0 || method.equals("POST"))
+        if (content.length > 0 || method.equals("POST") && !fields.contains(CHUNKED))
             head.append("Content-Length: ").append(content.length).append("\r\n");
         return head.append("\r\n").toString().getBytes(StandardCharsets.UTF_8);
     }
 
-    private static HttpExchange over(
-            ServerAddress.Web web, Optional<SSLContext> tls, Duration silence, byte[] head, byte[] content)
+    private static HttpExchange over(ServerAddress.Web web, Optional<SSLContext> tls, Duration silence, Sending request)
             throws IOException {
-        Socket socket = new Socket();
+        Socket plain = new Socket();
+        Socket socket = plain;
         try {
             String host = web.host().replace("[", "").replace("]", "");
             socket.connect(new InetSocketAddress(host, web.port()), (int) CONNECT.toMillis());
             socket.setTcpNoDelay(true);
             socket.setSoTimeout((int) silence.toMillis());
             if (web.tls()) socket = encrypted(socket, tls, host, web.port());
-            write(socket.getOutputStream(), head, content);
+            request.writeTo(socket.getOutputStream(), plain);
             return new HttpExchange(socket, socket.getInputStream());
         } catch (IOException | RuntimeException broken) {
             socket.close();
@@ -153,10 +191,9 @@ public final class HttpExchange implements Closeable {
         return socket;
     }
 
-    private static HttpExchange over(SocketChannel channel, Duration silence, byte[] head, byte[] content)
-            throws IOException {
+    private static HttpExchange over(SocketChannel channel, Duration silence, Sending request) throws IOException {
         try {
-            write(Channels.newOutputStream(channel), head, content);
+            request.writeTo(Channels.newOutputStream(channel), channel);
             TimedInput in = new TimedInput(channel, silence);
             return new HttpExchange(in, in);
         } catch (IOException | RuntimeException broken) {
@@ -165,12 +202,14 @@ public final class HttpExchange implements Closeable {
         }
     }
 
-    private static void write(OutputStream out, byte[] head, byte[] content) throws IOException {
-        ByteArrayOutputStream whole = new ByteArrayOutputStream(head.length + content.length);
-        whole.write(head);
-        whole.write(content);
-        whole.writeTo(out);
-        out.flush();
+    private static Sending whole(byte[] head, byte[] content) {
+        return (out, _) -> {
+            ByteArrayOutputStream whole = new ByteArrayOutputStream(head.length + content.length);
+            whole.write(head);
+            whole.write(content);
+            whole.writeTo(out);
+            out.flush();
+        };
     }
 
     private void readHead() throws IOException {

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param choices     what it was begun with, where its app offers a choice
 /// @param gpus        names of those that are its own
 /// @param endedAt     when it was known to have ended
+/// @param appOwners   present where its app is a published one: only these and administrators read its log
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record SessionInfo(
         String id,
@@ -56,4 +57,5 @@ public record SessionInfo(
         @Nullable String successor,
         @Nullable Map<String, String> choices,
         @Nullable List<String> gpus,
-        @Nullable Instant endedAt) {}
+        @Nullable Instant endedAt,
+        @Nullable List<String> appOwners) {}

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// `POST /api/v1/tokens`, with Basic credentials.
-/// @param scopes    of `use admin metrics`; `use` when left out, never more than the user has
+/// @param scopes    of `use publish admin metrics`; `use` when left out, never more than the user has
 /// @param expiresIn seconds, 60 to 31,536,000; 86,400 when left out
 /// @param digest    of a token that a program has made itself, see `digestOf`; left out: the answer has a new one
 public record TokenRequest(

@@ -48,6 +48,8 @@ public record Account(UserId user, Set<String> groups, String stamp) {
         Set<Scope> scopes = EnumSet.noneOf(Scope.class);
         scopes.addAll(wanted);
         scopes.retainAll(principal().scopes());
+        // who may publish isn't known here
+        if (wanted.contains(Scope.PUBLISH)) scopes.add(Scope.PUBLISH);
         return new Principal(user, groups, scopes);
     }
 }

@@ -13,7 +13,7 @@ import org.carrel.http.RequestHead;
 public final class Csrf {
     private static final String PURPOSE = "token of pages";
     private static final Set<String> SAFE = Set.of("GET", "HEAD", "OPTIONS");
-    private static final Set<String> OF_SCRIPTS = Set.of("application/json", "text/csv");
+    private static final Set<String> OF_SCRIPTS = Set.of("application/json", "text/csv", "application/gzip");
     private static final Set<String> FROM_US = Set.of("same-origin", "none");
 
     private final Signer signer;

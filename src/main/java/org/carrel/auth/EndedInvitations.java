@@ -34,7 +34,8 @@ public final class EndedInvitations {
         Instant created = now.truncatedTo(ChronoUnit.SECONDS);
         tokens.learn(
                 List.of(),
-                List.of(new Stored(about(group) + now.toEpochMilli(), NOBODY, List.of(), created, now.plus(life))));
+                List.of(new Stored(
+                        about(group) + now.toEpochMilli(), NOBODY, List.of(), created, now.plus(life), null)));
     }
 
     public boolean isOver(String group, Instant made) {

@@ -3,6 +3,7 @@ package org.carrel.auth;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.carrel.auth.AuthCookies.Found;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.user.Owner;
@@ -14,15 +15,17 @@ import org.carrel.http.Request.Proof;
 import org.carrel.http.RequestHead;
 import org.carrel.port.ClientLogins;
 import org.carrel.port.Identities;
+import org.carrel.port.SignedTokens;
 import org.carrel.port.Standing;
 
 /// Proves who sent a request: a bearer token of ours, else the cookie of the place that was addressed. A MAC and a
 /// few map look-ups in memory; users are looked up each time, so that a removed one is out at once.
 ///
 /// Passwords are not checked here, that takes too long for an event loop: see `SignIn`.
-public final class SignedIdentities implements Identities, ClientLogins {
+public final class SignedIdentities implements Identities, ClientLogins, SignedTokens {
     private static final Identity NOBODY = new Identity.Nobody();
-    private static final String BEARER = "Bearer ";
+    /// `Key` is the word of those who publish
+    private static final Pattern SCHEME = Pattern.compile("(?i)^(Bearer|Key) +");
 
     private final UserDirectory userDirectory;
     private final Tokens tokens;
@@ -58,15 +61,13 @@ public final class SignedIdentities implements Identities, ClientLogins {
         if (!authorization.isEmpty()) {
             // older clients send it bare
             Optional<String> bearer = authorization.stream()
-                    .map(it -> it.regionMatches(true, 0, BEARER, 0, BEARER.length())
-                            ? it.substring(BEARER.length()).strip()
-                            : it)
+                    .map(it -> SCHEME.matcher(it).replaceFirst("").strip())
                     .filter(it -> it.startsWith(Tokens.PREFIX))
                     .findFirst();
             if (bearer.isPresent())
                 return authorization.size() > 1
                         ? new Identity.Refused(400, "two Authorization headers")
-                        : identityOf(bearer.get());
+                        : identityOf(bearer.get(), origin);
             // others than ours are between the browser and the workload
         }
         return byCookie(head, origin);
@@ -108,9 +109,11 @@ public final class SignedIdentities implements Identities, ClientLogins {
 
     record Proven(SignedIn signedIn, Account account) {}
 
-    private Identity identityOf(String token) {
+    private Identity identityOf(String token, Origin origin) {
         return byToken(token)
-                .<Identity>map(login -> new Identity.Known(login.principal(), Proof.TOKEN, login.standing()))
+                .<Identity>map(login -> login.principal().onlyPublishes() && !origin.equals(Origin.PORTAL)
+                        ? new Identity.Refused(403, "this token is for publishing; sessions need the scope use")
+                        : new Identity.Known(login.principal(), Proof.TOKEN, login.standing()))
                 .orElseGet(() -> new Identity.Refused(401, "the token is unknown, revoked or expired"));
     }
 
@@ -123,6 +126,17 @@ public final class SignedIdentities implements Identities, ClientLogins {
     private Login login(Tokens.Holder holder, Account account) {
         Principal principal = account.principal(holder.scopes());
         return new Login(principal, ofToken(holder.digest(), principal));
+    }
+
+    @Override
+    public Claim claimOf(String token) {
+        Optional<Tokens.Signing> signing = tokens.findSigned(token);
+        if (signing.isEmpty()) return tokens.isSignedRevoked(token) ? new Claim.Ended() : new Claim.Unknown();
+        return userDirectory
+                .find(signing.get().user())
+                .<Claim>map(account -> new Claim.Confirmed(
+                        account.principal(Set.of(Scope.PUBLISH)), signing.get().key()))
+                .orElseGet(Claim.Ended::new);
     }
 
     @Override
@@ -213,7 +227,7 @@ public final class SignedIdentities implements Identities, ClientLogins {
         if (then.user() instanceof Visitor) return then.scopes().isEmpty();
         return userDirectory
                 .find(then.user())
-                .filter(account -> account.principal().scopes().containsAll(then.scopes()))
+                .filter(account -> account.principal(then.scopes()).scopes().equals(then.scopes()))
                 .isPresent();
     }
 

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.carrel.api.Json;
 import org.carrel.api.TokenAnswer;
 import org.carrel.api.TokenInfo;
+import org.carrel.domain.user.ClientKey;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.file.AtomicFile;
@@ -47,16 +48,33 @@ public final class Tokens {
     private final NewsLog<Fact> log;
     private volatile Map<String, Stored> byDigest;
     /// until they would have expired, so that no other node brings them back
-    private Map<String, Stored> revoked;
+    private volatile Map<String, Stored> revoked;
     private volatile long version;
 
     /// As in the file, one record for each token.
     /// @param digest SHA-256 of the token, base64url
     /// @param id     its first 12 characters
+    /// @param key    of a client that signs its requests, as `ClientKey` has it
     @JsonIgnoreProperties(ignoreUnknown = true)
-    record Stored(String digest, String user, List<String> scopes, Instant created, Instant expires) {
+    record Stored(
+            String digest,
+            String user,
+            List<String> scopes,
+            Instant created,
+            Instant expires,
+            @Nullable String key) {
         String id() {
             return digest.substring(0, 12);
+        }
+
+        /// A node of an older version keeps a token, and tells it on, without the scopes that it doesn't know, and
+        /// without its key.
+        boolean completes(Stored known) {
+            return user.equals(known.user)
+                    && expires.equals(known.expires)
+                    && scopes.containsAll(known.scopes)
+                    && (known.key == null || known.key.equals(key))
+                    && (scopes.size() > known.scopes.size() || !Objects.equals(key, known.key));
         }
 
         TokenInfo shown() {
@@ -106,7 +124,7 @@ public final class Tokens {
     /// @throws IOException when it can't be written down, or there are 10,000 in all
     public TokenAnswer make(UserId user, Set<Scope> scopes, Duration life) throws IOException {
         String token = PREFIX + Secrets.random();
-        TokenAnswer kept = keep(user, scopes, life, Secrets.digest(token));
+        TokenAnswer kept = keep(user, scopes, life, keptAs(Secrets.digest(token), scopes), Optional.empty());
         return new TokenAnswer(token, kept.expires(), kept.scopes());
     }
 
@@ -116,13 +134,40 @@ public final class Tokens {
     public synchronized Optional<TokenAnswer> take(UserId user, Set<Scope> scopes, Duration life, String digest)
             throws IOException {
         require(DIGEST.matcher(digest).matches(), "no digest of a token");
-        return byDigest.containsKey(digest) || revoked.containsKey(digest)
+        return Stream.of(digest, forPublishing(digest)).anyMatch(this::isOrWas)
                 ? Optional.empty()
-                : Optional.of(keep(user, scopes, life, digest));
+                : Optional.of(keep(user, scopes, life, keptAs(digest, scopes), Optional.empty()));
     }
 
-    private synchronized TokenAnswer keep(UserId user, Set<Scope> scopes, Duration life, String digest)
-            throws IOException {
+    /// The same for one that is no secret: its client signs each request. It is for publishing, and lives for 365 days.
+    public synchronized Optional<TokenAnswer> takeSigned(UserId user, String digest, ClientKey key) throws IOException {
+        require(DIGEST.matcher(digest).matches(), "no digest of a token");
+        return isOrWas(forSigning(digest))
+                ? Optional.empty()
+                : Optional.of(keep(user, Set.of(Scope.PUBLISH), LONGEST, forSigning(digest), Optional.of(key)));
+    }
+
+    /// So that no node ever finds it for somebody who merely bears it.
+    private static String forSigning(String digest) {
+        return Secrets.digest("signed " + digest);
+    }
+
+    private boolean isOrWas(String digest) {
+        return byDigest.containsKey(digest) || revoked.containsKey(digest);
+    }
+
+    /// A node that doesn't know the scope `publish` would take such a token for one without any, which opens its user's
+    /// sessions. Under this digest it doesn't find it.
+    private static String keptAs(String digest, Set<Scope> scopes) {
+        return scopes.equals(Set.of(Scope.PUBLISH)) ? forPublishing(digest) : digest;
+    }
+
+    private static String forPublishing(String digest) {
+        return Secrets.digest("publish " + digest);
+    }
+
+    private synchronized TokenAnswer keep(
+            UserId user, Set<Scope> scopes, Duration life, String digest, Optional<ClientKey> key) throws IOException {
         require(!scopes.isEmpty(), "a token needs a scope");
         require(life.compareTo(SHORTEST) >= 0 && life.compareTo(LONGEST) <= 0, "a token lives from 60 s to 365 days");
         Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
@@ -139,7 +184,15 @@ public final class Tokens {
             }
         if (next.size() >= MAX) throw new IOException("there are " + MAX + " tokens; revoke some first");
         List<String> words = scopes.stream().map(Scope::word).sorted().toList();
-        next.put(digest, new Stored(digest, user.value(), words, now, now.plus(life)));
+        next.put(
+                digest,
+                new Stored(
+                        digest,
+                        user.value(),
+                        words,
+                        now,
+                        now.plus(life),
+                        key.map(ClientKey::text).orElse(null)));
         write(next, gone);
         return new TokenAnswer("", now.plus(life), words);
     }
@@ -178,13 +231,28 @@ public final class Tokens {
     Optional<Holder> find(String token) {
         if (token.length() != LENGTH || !token.startsWith(PREFIX)) return Optional.empty();
         // looked up by digest, so the time of the search tells nothing about the token
-        Stored found = byDigest.get(Secrets.digest(token));
+        String digest = Secrets.digest(token);
+        Stored found = byDigest.get(digest);
+        if (found == null) found = byDigest.get(forPublishing(digest));
         if (found == null || !clock.instant().isBefore(found.expires())) return Optional.empty();
         Set<Scope> scopes = found.scopes().stream()
                 .flatMap(word -> Scope.of(word).stream())
                 .collect(Collectors.toUnmodifiableSet());
         return Optional.of(new Holder(new UserId(found.user()), scopes, found.digest()));
     }
+
+    /// Never blocks.
+    Optional<Signing> findSigned(String token) {
+        Stored found = byDigest.get(forSigning(Secrets.digest(token)));
+        if (found == null || found.key() == null || !isHeld(found.digest())) return Optional.empty();
+        return Optional.of(new Signing(new UserId(found.user()), new ClientKey(found.key())));
+    }
+
+    boolean isSignedRevoked(String token) {
+        return revoked.containsKey(forSigning(Secrets.digest(token)));
+    }
+
+    record Signing(UserId user, ClientKey key) {}
 
     /// Digests of revoked ones that begin so.
     synchronized Stream<String> revoked(String prefix) {
@@ -218,7 +286,11 @@ public final class Tokens {
         }
         for (Stored each : made) {
             if (!now.isBefore(each.expires()) || gone.containsKey(each.digest())) continue;
-            if (next.size() < MAX) news |= next.putIfAbsent(each.digest(), each) == null;
+            Stored known = next.get(each.digest());
+            if (known == null ? next.size() < MAX : each.completes(known)) {
+                next.put(each.digest(), each);
+                news = true;
+            }
         }
         if (news) write(next, gone);
     }
@@ -231,7 +303,13 @@ public final class Tokens {
                 .filter(it -> Scope.of(it).isPresent())
                 .sorted()
                 .toList();
-        return new Stored(told.digest(), told.user().value(), words, told.created(), told.expires());
+        return new Stored(
+                told.digest(),
+                told.user().value(),
+                words,
+                told.created(),
+                told.expires(),
+                told.key().map(ClientKey::text).orElse(null));
     }
 
     private void tell(Stored token, boolean ended) {
@@ -241,7 +319,8 @@ public final class Tokens {
                 Set.copyOf(token.scopes()),
                 token.created(),
                 token.expires(),
-                ended);
+                ended,
+                Optional.ofNullable(token.key()).map(ClientKey::new));
         log.put("token " + token.digest(), token.expires(), _ -> fact);
     }
 
@@ -265,7 +344,7 @@ public final class Tokens {
             if (!gone.containsKey(each.digest())) log.remove("token " + each.digest());
         for (Stored each : before.values()) if (!next.containsKey(each.digest())) log.remove("token " + each.digest());
         for (Stored each : gone.values()) if (!goneBefore.containsKey(each.digest())) tell(each, true);
-        for (Stored each : next.values()) if (!before.containsKey(each.digest())) tell(each, false);
+        for (Stored each : next.values()) if (!each.equals(before.get(each.digest()))) tell(each, false);
     }
 
     private static Stored firstToExpire(Map<String, Stored> of) {

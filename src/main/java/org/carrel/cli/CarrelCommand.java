@@ -55,6 +55,8 @@ public final class CarrelCommand implements Runnable {
         all.put("forget", () -> new ForgetCommand(environment));
         all.put("extend", () -> new ExtendCommand(environment));
         all.put("share", () -> new ShareCommand(environment));
+        all.put("publish", () -> new PublishCommand(environment));
+        all.put("published", () -> PublishedCommand.line(environment));
         all.put("quota", () -> new QuotaCommand(environment));
         all.put("home", () -> new HomeCommand(environment));
         all.put("invite", () -> new InviteCommand(environment));

@@ -87,7 +87,7 @@ final class ErrorSentences {
 
     /// The next step of who may more than the token at hand.
     static String withRight(String scope, String get) {
-        return "Who may do that gets a token for it with: " + get + " --scope "
+        return "Who may do that gets a token for it with: " + get.replaceAll(" --scope .*", "") + " --scope "
                 + (scope.equals("use") ? scope : "use," + scope);
     }
 
@@ -112,7 +112,8 @@ final class ErrorSentences {
 
     private static Map<String, String> commands() {
         Map<String, String> commands = new LinkedHashMap<>();
-        for (String same : new String[] {"apps", "sessions", "nodes", "pools"}) commands.put(same, "carrel " + same);
+        for (String same : new String[] {"apps", "sessions", "nodes", "pools", "published"})
+            commands.put(same, "carrel " + same);
         commands.put("services", "carrel launch");
         commands.put("quotas", "carrel quota");
         commands.put("homes", "carrel home");

@@ -46,8 +46,18 @@ final class ServerOptions {
     /// where the token stands that was sent
     private Optional<String> sent = Optional.empty();
 
+    /// what a new token needs, as words of `carrel token`
+    private String scopes = "";
+
     /// @param from where it stands, for messages
     private record Token(String text, String from) {}
+
+    /// Takes what was given before the name of a subcommand.
+    void inherit(ServerOptions outer) {
+        url = url.or(() -> outer.url);
+        authorities = authorities.or(() -> outer.authorities);
+        json |= outer.json;
+    }
 
     ApiClient client(CommandEnvironment environment) throws IOException {
         Optional<Token> token = token(environment);
@@ -56,6 +66,20 @@ final class ServerOptions {
         sent = token.map(Token::from);
         warnIfReadable(address, environment);
         return trusting(ApiClient.withToken(address, token.get().text()), environment);
+    }
+
+    /// Pipelines name server and key by `CONNECT_SERVER` and `CONNECT_API_KEY`. These count only as a pair, and where
+    /// no other server is named: they may be a real Posit Connect's, and a key goes to its own server alone.
+    ApiClient publishingClient(CommandEnvironment environment) throws IOException {
+        scopes = " --scope use,publish";
+        Optional<String> server = environment.variable("CONNECT_SERVER").map(it -> it.replaceAll("/__api__/?$", ""));
+        Optional<String> key = environment.variable("CONNECT_API_KEY");
+        if (named(environment).isPresent() || server.isEmpty() || key.isEmpty()) return client(environment);
+        url = server;
+        sent = Optional.of("CONNECT_API_KEY");
+        ServerAddress address = address(environment);
+        warnIfReadable(address, environment);
+        return trusting(ApiClient.withToken(address, key.get().strip()), environment);
     }
 
     ApiClient trusting(ApiClient client, CommandEnvironment environment) throws IOException {
@@ -88,7 +112,7 @@ final class ServerOptions {
     /// For messages, so it doesn't fail where the address itself is what is wrong.
     ErrorSentences.Asked asked(CommandEnvironment environment) {
         String get = "carrel token --save"
-                + url.map(it -> " --url " + Formatting.clean(it)).orElse("");
+                + url.map(it -> " --url " + Formatting.clean(it)).orElse("") + scopes;
         try {
             return new ErrorSentences.Asked(address(environment).text(), sent, get);
         } catch (IllegalArgumentException malformed) {
@@ -102,10 +126,14 @@ final class ServerOptions {
     }
 
     private ServerAddress address(CommandEnvironment environment, boolean local) {
-        Optional<String> given = url.or(() -> environment.variable("CARREL_URL"));
+        Optional<String> given = named(environment);
         if (given.isPresent() || !local) return ServerAddress.parse(given.orElse(USUAL));
         for (Path socket : environment.locals().get()) if (answers(socket)) return new ServerAddress.Local(socket);
         return ServerAddress.parse(USUAL);
+    }
+
+    private Optional<String> named(CommandEnvironment environment) {
+        return url.or(() -> environment.variable("CARREL_URL"));
     }
 
     /// One may have stayed of a program that was killed.

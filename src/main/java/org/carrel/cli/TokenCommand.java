@@ -43,7 +43,7 @@ final class TokenCommand implements Callable<Integer> {
             names = "--scope",
             paramLabel = "SCOPE",
             split = ",",
-            description = "use, admin, metrics, nodes or pool; else use. May be given several times.")
+            description = "use, publish, admin, metrics, nodes or pool; else use. May be given several times.")
     List<String> scopes = List.of();
 
     @Option(

@@ -16,6 +16,10 @@ import org.carrel.domain.placement.Strategy;
 public record DemoNode(int number, int of) {
     public static final int MOST = 5;
     private static final int USUAL_PORT = 8080;
+    /// Pairs of ports for demos. All lie far below those that Linux gives to outgoing connections, any of which could
+    /// keep a node from listening; and a prime, so that 8080 and 18080 get different ones.
+    private static final int PLACES = 2269;
+
     public static final DemoNode ALONE = new DemoNode(1, 1);
 
     public DemoNode {
@@ -67,8 +71,7 @@ public record DemoNode(int number, int of) {
     }
 
     private static int apart(int port) {
-        int apart = 2 * (port - USUAL_PORT);
-        return apart > 0 && ClusterSettings.PORT + apart < 65536 ? apart : 0;
+        return 2 * (Math.max(0, port - USUAL_PORT) % PLACES);
     }
 
     private static InetAddress addressOf(int number) {

@@ -33,6 +33,7 @@ import org.carrel.domain.pool.EngineGuarantees;
 import org.carrel.domain.pool.PoolRules;
 import org.carrel.domain.pool.Rental;
 import org.carrel.domain.portal.Branding;
+import org.carrel.domain.publish.PublishingRules;
 import org.carrel.domain.quota.GroupRules;
 import org.carrel.domain.user.AccountRule;
 import org.carrel.domain.user.UserId;
@@ -155,6 +156,7 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
                 NotifySettings.NONE,
                 Optional.empty(),
                 Optional.empty(),
+                PublishingRules.USUAL.alsoFor(new UserId("ben")),
                 SessionLogSettings.USUAL,
                 Branding.USUAL,
                 List.of());

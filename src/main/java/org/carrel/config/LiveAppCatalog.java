@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -64,7 +65,8 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
     private final Audit audit;
     private final Logos logos;
     private final BlockingQueue<CompletableFuture<SettingsReport>> asked = new ArrayBlockingQueue<>(16);
-    private final ConcurrentHashMap<App, Known> known = new ConcurrentHashMap<>();
+    /// by id: several threads go through all apps each second, and the hash of a whole app is dear
+    private final ConcurrentHashMap<AppId, Known> known = new ConcurrentHashMap<>();
     private final FileTimeouts files = new FileTimeouts();
     private final Thread watcher;
     private volatile State state;
@@ -76,6 +78,8 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
             Settings settings,
             Map<AppId, App> dropped,
             List<App> apps,
+            Map<AppId, App> byId,
+            Set<AppId> appIds,
             ServiceAddresses services,
             Optional<SettingsReport> problem) {
         boolean offersAs(State other) {
@@ -91,7 +95,7 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
         }
     }
 
-    private record Known(Optional<String> obstacle, Instant at) {}
+    private record Known(App app, Optional<String> obstacle, Instant at) {}
 
     private LiveAppCatalog(
             Configuration configuration,
@@ -133,15 +137,12 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
 
     @Override
     public Set<AppId> ids() {
-        return state.apps().stream().map(App::id).collect(Collectors.toSet());
+        return state.appIds();
     }
 
     @Override
     public Optional<Entry> find(AppId id) {
-        return state.apps().stream()
-                .filter(app -> app.id().equals(id))
-                .findFirst()
-                .map(app -> new Entry(app, obstacle(app)));
+        return Optional.ofNullable(state.byId().get(id)).map(app -> new Entry(app, obstacle(app)));
     }
 
     @Override
@@ -265,7 +266,7 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
         State next = withDirectory(settings, before.dropped(), Optional.of(loaded.report()));
         warnWhenRestartIsNeeded(before.settings(), settings);
         state = next;
-        known.keySet().retainAll(new HashSet<>(next.apps()));
+        known.keySet().retainAll(next.appIds());
         tell(before, next);
         if (!before.problem().equals(next.problem()) || !before.offersAs(next)) noteReading(next);
         return next.problem().orElse(loaded.report());
@@ -287,11 +288,14 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
                 .sorted((a, b) -> a.id().compareTo(b.id()))
                 .limit(Math.max(0, SettingsReader.APPS_MOST - apps.size()))
                 .forEach(apps::add);
+        Map<AppId, App> byId = apps.stream().collect(Collectors.toMap(App::id, app -> app, (first, _) -> first));
         SettingsReport report = ofFile.orElse(SettingsReport.CLEAN).plus(findings.report());
         return new State(
                 settings,
                 Map.copyOf(dropped),
                 List.copyOf(apps),
+                byId,
+                Collections.unmodifiableSet(byId.keySet()),
                 ServiceAddresses.of(apps),
                 report.hasErrors() ? Optional.of(report) : Optional.empty());
     }
@@ -329,11 +333,12 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
 
     private Optional<String> obstacle(App app) {
         Instant now = time.instant();
-        Known entry = known.get(app);
-        if (entry != null && now.isBefore(entry.at().plus(OBSTACLE_KEPT))) return entry.obstacle();
+        Known entry = known.get(app.id());
+        if (entry != null && entry.app().equals(app) && now.isBefore(entry.at().plus(OBSTACLE_KEPT)))
+            return entry.obstacle();
         try {
             Optional<String> obstacle = look(app);
-            known.put(app, new Known(obstacle, now));
+            known.put(app.id(), new Known(app, obstacle, now));
             return obstacle;
         } catch (FileTimeoutException hangs) {
             return Optional.of(String.valueOf(hangs.getMessage()));

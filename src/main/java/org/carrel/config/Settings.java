@@ -18,6 +18,7 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.ReplicaLimits;
 import org.carrel.domain.portal.Branding;
 import org.carrel.domain.portal.Notice;
+import org.carrel.domain.publish.PublishingRules;
 import org.carrel.domain.quota.GroupRules;
 import org.carrel.domain.user.AccountRule;
 import org.carrel.domain.visitor.VisitorLimits;
@@ -51,6 +52,7 @@ import org.carrel.trust.Role;
 /// @param notification    how administrators hear of a machine that fell silent
 /// @param mail            the server that sends mails
 /// @param backup          made by this node, of the whole cluster
+/// @param publishing      who may publish apps, and what those may take
 /// @param sessionLogs     what becomes of them when sessions have ended
 /// @param branding        the house whose portal it is
 /// @param notices         what all users are told, at most 20
@@ -85,6 +87,7 @@ public record Settings(
         NotifySettings notification,
         Optional<MailSettings> mail,
         Optional<BackupSettings> backup,
+        PublishingRules publishing,
         SessionLogSettings sessionLogs,
         Branding branding,
         List<Notice> notices) {
@@ -184,6 +187,7 @@ public record Settings(
                 notification,
                 mail,
                 backup,
+                publishing,
                 sessionLogs,
                 branding,
                 notices);

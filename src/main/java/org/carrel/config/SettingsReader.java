@@ -132,6 +132,7 @@ final class SettingsReader {
                 NotifySettings.read(top.sectionOrEmpty("notify"), top.has("mail")),
                 top.section("mail").flatMap(section -> MailSettings.read(section, base)),
                 top.section("backup").flatMap(section -> BackupSettings.read(section, base)),
+                PublishingReader.read(top.sectionOrEmpty("publishing")),
                 sessionLogs,
                 PortalReader.read(top, base),
                 NoticeReader.read(top));

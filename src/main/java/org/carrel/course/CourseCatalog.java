@@ -1,5 +1,7 @@
 package org.carrel.course;
 
+import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -9,10 +11,14 @@ import java.util.function.Predicate;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.MachineApp;
+import org.carrel.domain.app.Published;
 import org.carrel.domain.app.Warm;
 import org.carrel.domain.course.Course;
 import org.carrel.domain.pool.ExpectedUsers;
+import org.carrel.domain.publish.LogReaders;
 import org.carrel.domain.quota.Allowance;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
 import org.carrel.port.AppCatalog;
 
@@ -51,6 +57,21 @@ public final class CourseCatalog implements AppCatalog {
     @Override
     public Optional<Entry> find(AppId id) {
         return ofSettings.find(id).map(this::prepared);
+    }
+
+    @Override
+    public Optional<Entry> find(SessionKey key) {
+        return ofSettings.find(key).map(this::prepared);
+    }
+
+    @Override
+    public boolean awaitFiles(Published published, Duration wait) throws IOException, InterruptedException {
+        return ofSettings.awaitFiles(published, wait);
+    }
+
+    @Override
+    public Optional<LogReaders> logReaders(Session session) {
+        return ofSettings.logReaders(session);
     }
 
     private Entry prepared(Entry entry) {

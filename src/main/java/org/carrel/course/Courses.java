@@ -89,15 +89,20 @@ public record Courses(
     public List<App> appsOf(Principal who) {
         return catalog.entries().stream()
                 .map(AppCatalog.Entry::app)
-                .filter(app -> app.service().isEmpty() && app.audience().isManagedBy(who))
+                .filter(app -> app.service().isEmpty() && mayPlanWith(app, who))
                 .toList();
     }
 
     /// Who manages all its apps sees who uses them anyway.
     public boolean isManagedBy(Course course, Principal who) {
         List<App> apps = apps(course);
-        return who.isAdmin()
-                || !apps.isEmpty()
-                        && apps.stream().allMatch(app -> app.audience().isManagedBy(who));
+        return who.isAdmin() || !apps.isEmpty() && apps.stream().allMatch(app -> mayPlanWith(app, who));
+    }
+
+    /// Managers of the settings were named by an administrator; owners of a published app have named themselves.
+    private static boolean mayPlanWith(App app, Principal who) {
+        return app.launching().published().isPresent()
+                ? who.isAdmin()
+                : app.audience().isManagedBy(who);
     }
 }

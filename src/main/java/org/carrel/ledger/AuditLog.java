@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.carrel.api.Json;
 import org.carrel.port.Audit;
@@ -32,8 +31,6 @@ public final class AuditLog implements Audit, AutoCloseable {
     static final int TEXT_MOST = 300;
     private static final int BATCH = 256;
     private static final String NOTHING = "";
-    /// whether it is to end
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
     private static final Duration FAREWELL = Duration.ofSeconds(5);
 
     private final InstantSource time;
@@ -100,8 +97,8 @@ public final class AuditLog implements Audit, AutoCloseable {
         List<String> batch = new ArrayList<>();
         try {
             while (!closing || !waiting.isEmpty()) {
-                String first = waiting.poll(LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
-                if (first == null || first.isEmpty()) continue;
+                String first = waiting.take();
+                if (first.isEmpty()) continue;
                 batch.add(first);
                 waiting.drainTo(batch, BATCH);
                 batch.remove(NOTHING);

@@ -11,12 +11,16 @@ import org.carrel.api.TokenInfo;
 import org.carrel.auth.Auth;
 import org.carrel.auth.SignIn.Outcome;
 import org.carrel.auth.Tokens;
+import org.carrel.domain.user.ClientKey;
+import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.file.WriteFault;
 import org.carrel.http.Header;
 import org.carrel.http.Request;
 import org.carrel.http.RequestHead;
+import org.carrel.port.PublishRefusal;
+import org.carrel.port.Publishing;
 import org.carrel.rest.ConfirmationDesk;
 import org.carrel.rest.CsrfCheck;
 import org.carrel.rest.Passwords;
@@ -74,7 +78,7 @@ public final class AuthFaces {
         };
     }
 
-    public static TokenDesk tokens(Auth auth) {
+    public static TokenDesk tokens(Auth auth, Publishing publishing) {
         Tokens tokens = auth.tokens();
         return new TokenDesk() {
             @Override
@@ -93,6 +97,20 @@ public final class AuthFaces {
                 } catch (IOException disk) {
                     throw WriteFault.unwritten("the token can't be written down", disk);
                 }
+            }
+
+            @Override
+            public Optional<TokenAnswer> takeSigned(UserId user, String digest, ClientKey key) {
+                try {
+                    return tokens.takeSigned(user, digest, key);
+                } catch (IOException disk) {
+                    throw WriteFault.unwritten("the token can't be written down", disk);
+                }
+            }
+
+            @Override
+            public void requirePublisher(Principal who) throws PublishRefusal {
+                publishing.requirePublisher(who);
             }
 
             @Override

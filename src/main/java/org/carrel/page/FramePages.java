@@ -123,7 +123,9 @@ final class FramePages {
         SessionKey key = new SessionKey(who.user(), app.id(), SessionKey.DEFAULT_NAME);
         Optional<Session> live = means.views().current().live(key);
         if (live.isPresent())
-            return means.isUnreachable(live.get().id()) ? button(head, app, 503, "hindered") : lead(head, live.get());
+            return means.isUnreachable(live.get().id())
+                    ? button(head, app, ExpectedRefusals.everyday(head, 503), "hindered")
+                    : lead(head, live.get());
         Selection selection;
         try {
             selection = app.choices().of(who).named(request.parameters());
@@ -139,8 +141,8 @@ final class FramePages {
             case Begun.Granted(var session) -> lead(head, means.answering(session));
             case Begun.Existing(var session) -> lead(head, session);
             case Begun.Waiting waiting -> waits(head, app, once, waiting);
-            case Begun.Full _, Begun.Draining _, Begun.Limited _, Begun.Impossible _ ->
-                button(head, app, 503, "hindered");
+            case Begun.Full _, Begun.Limited _ -> button(head, app, ExpectedRefusals.everyday(head, 503), "hindered");
+            case Begun.Draining _, Begun.Impossible _ -> button(head, app, 503, "hindered");
         };
     }
 
@@ -200,7 +202,12 @@ final class FramePages {
                     case Hindrance.Unproved _ when place.ownOrigin() -> handOver.begin(head, place.origin());
                     case Hindrance.Unproved _ -> PageWriter.redirect(302, start);
                     case Verdict.NotYet(var session) -> visits.starting(head, place, session, web);
-                    case Verdict.Gone(var end) -> page(head, app, 410, shown.apply(end.isFault() ? "failed" : "ended"));
+                    case Verdict.Gone(var end) ->
+                        page(
+                                head,
+                                app,
+                                ExpectedRefusals.everyday(head, 410),
+                                shown.apply(end.isFault() ? "failed" : "ended"));
                     case Verdict.Absent _,
                             Verdict.Unreachable _,
                             Verdict.Booting _,

@@ -46,7 +46,8 @@ final class InvitationPages {
                 yield SignInPages.with(
                         PageWriter.redirect(303, "/"), means.auth().welcome(account, request.head()));
             }
-            case Outcome.Refused(var why) -> page(request, 400, code, form.field("user"), why);
+            case Outcome.Refused(var why) ->
+                page(request, ExpectedRefusals.everyday(request.head(), 400), code, form.field("user"), why);
         };
     }
 

@@ -72,6 +72,6 @@ final class MachinePages {
                 SOON.toSeconds(),
                 waits,
                 List.of());
-        return means.writer().page(request.head(), 503, facts).with("Retry-After", Long.toString(SOON.toSeconds()));
+        return means.writer().everyday(request.head(), 503, facts).with("Retry-After", Long.toString(SOON.toSeconds()));
     }
 }

@@ -16,6 +16,7 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.ProxyRules;
+import org.carrel.domain.publish.LogReaders;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
@@ -44,6 +45,7 @@ import org.carrel.port.View;
 import org.carrel.port.Views;
 import org.carrel.rest.Problems;
 import org.carrel.rest.SharingDesk;
+import org.jspecify.annotations.Nullable;
 
 /// What every page's handler needs: the parts, the addresses, and the pages that say no.
 /// @param rules how sessions of a kind are addressed
@@ -72,8 +74,9 @@ record PageContext(
 
     /// A page that leads on at once, as if the user had clicked on a link of ours.
     Answer.Whole onward(RequestHead head, String where) {
-        return writer.page(
-                head, 200, new PageFacts.OnwardFacts(), "/web", List.of(), Map.of("onward", PageWriter.escaped(where)));
+        String words = writer.words(head).getOrDefault("notice.next", "Go on");
+        Map<String, String> places = Map.of("onward", PageWriter.escaped(where), "words", PageWriter.escaped(words));
+        return writer.page(head, 200, new PageFacts.OnwardFacts(), "/web", List.of(), places);
     }
 
     String title() {
@@ -126,11 +129,12 @@ record PageContext(
                 titleOf(session.app()),
                 end.sentence(),
                 session.state() instanceof SessionState.Ended ended ? ended.at() : null,
-                lastLines(end),
+                lastLines(request, session, end),
+                appOwners(session),
                 portal + againPath(session),
                 portal + "/",
                 session.owner().value());
-        return writer.page(request.head(), 410, facts, web);
+        return writer.everyday(request.head(), 410, facts, web);
     }
 
     /// One's own, or one whose user has let this one in.
@@ -236,11 +240,12 @@ record PageContext(
         return writer.page(request.head(), status, facts, web);
     }
 
-    /// Nothing begins now, but may later.
+    /// Nothing begins now, but may later. Full machines are an everyday state; the other causes are failures.
     Answer.Whole notNow(Request request, String kind, String heading, String text, Duration retryAfter) {
         long seconds = Math.max(1, retryAfter.plusMillis(999).toSeconds());
         NoticeFacts facts = new NoticeFacts(title(), 503, kind, heading, text, "/", "Back to your sessions", seconds);
-        return writer.page(request.head(), 503, facts).with("Retry-After", Long.toString(seconds));
+        int status = kind.equals("full") ? ExpectedRefusals.everyday(request.head(), 503) : 503;
+        return writer.page(request.head(), status, facts).with("Retry-After", Long.toString(seconds));
     }
 
     Answer.Whole absent(Request request) {
@@ -248,8 +253,17 @@ record PageContext(
                 request, 404, "not-found", "Nothing here", "There is no such page or session, or it isn't yours.");
     }
 
-    /// of the log of a session that ended by itself
-    static List<String> lastLines(End end) {
+    /// absent unless its app is a published one
+    @Nullable
+    List<String> appOwners(Session session) {
+        return catalogue.logReaders(session).map(LogReaders::names).orElse(null);
+    }
+
+    /// of the log of the asker's session that ended by itself
+    List<String> lastLines(Request request, Session session, End end) {
+        Optional<LogReaders> readers = catalogue.logReaders(session);
+        if (readers.isPresent()
+                && request.principal().filter(readers.get()::include).isEmpty()) return List.of();
         return switch (end) {
             case End.Exited exited -> exited.lastLines();
             case End.Failed failed -> failed.lastLines();

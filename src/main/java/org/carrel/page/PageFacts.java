@@ -69,7 +69,8 @@ public sealed interface PageFacts {
 
     /// `home.html`: catalogue and my sessions.
     /// @param manages some app, and so may plan courses
-    record HomeFacts(String title, Me me, boolean manages) implements PageFacts {
+    /// @param publishes owns a published app, or may publish one
+    record HomeFacts(String title, Me me, boolean manages, boolean publishes) implements PageFacts {
         @Override
         public String page() {
             return "home";
@@ -111,8 +112,44 @@ public sealed interface PageFacts {
         }
     }
 
+    /// `published.html`: the published apps that the reader manages, and how to publish.
+    /// @param mostBytes of an upload
+    /// @param password  as in `AccountFacts`
+    /// @param again     as in `PeopleFacts`
+    record PublishedListFacts(
+            String title,
+            Me me,
+            boolean mayPublish,
+            long mostBytes,
+            String password,
+            @Nullable String again) implements PageFacts {
+        @Override
+        public String page() {
+            return "published";
+        }
+    }
+
+    /// `publishedapp.html`, at `/published/<guid>`, for its owners and administrators. As `PublishedListFacts`.
+    /// @param pathMode sessions have no origins of their own
+    record PublishedAppFacts(
+            String title,
+            Me me,
+            String guid,
+            boolean pathMode,
+            boolean mayPublish,
+            long mostBytes,
+            String password,
+            @Nullable String again)
+            implements PageFacts {
+        @Override
+        public String page() {
+            return "publishedapp";
+        }
+    }
+
     /// `history.html`: sessions that have ended; for who is no administrator their own.
-    record HistoryFacts(String title, Me me) implements PageFacts {
+    /// @param zone in which days begin
+    record HistoryFacts(String title, Me me, String zone) implements PageFacts {
         @Override
         public String page() {
             return "history";
@@ -120,7 +157,8 @@ public sealed interface PageFacts {
     }
 
     /// `audit.html`: who did what; only sent to administrators.
-    record AuditFacts(String title, Me me) implements PageFacts {
+    /// @param zone in which days begin
+    record AuditFacts(String title, Me me, String zone) implements PageFacts {
         @Override
         public String page() {
             return "audit";
@@ -158,8 +196,9 @@ public sealed interface PageFacts {
     /// @param password where it is kept: `here`, `file` (the users file) or `elsewhere` (at a provider). `none`: it
     ///                 could be here, and isn't chosen yet
     /// @param again    as in `PeopleFacts`
+    /// @param publishes as in `HomeFacts`
     record AccountFacts(
-            String title, Me me, String password, @Nullable String again) implements PageFacts {
+            String title, Me me, String password, @Nullable String again, boolean publishes) implements PageFacts {
         @Override
         public String page() {
             return "account";
@@ -198,6 +237,7 @@ public sealed interface PageFacts {
     /// @param sessionUrl `/api/v1/sessions/<id>`, for DELETE
     /// @param startUrl  to try again after a failure
     /// @param landing   where in the session it moves on to: what follows the session's address, mostly nothing
+    /// @param appOwners as in `SessionInfo`
     record WaitingFacts(
             String title,
             String session,
@@ -209,6 +249,7 @@ public sealed interface PageFacts {
             String sessionUrl,
             String startUrl,
             String landing,
+            @Nullable List<String> appOwners,
             Me me)
             implements PageFacts {
         @Override
@@ -221,7 +262,8 @@ public sealed interface PageFacts {
     /// `/.carrel/web/`.
     /// @param sentence  why it ended
     /// @param endedAt   absent where it was somebody else's
-    /// @param lastLines of its log, for its owner; may be empty
+    /// @param lastLines of its log, for who may read it; may be empty
+    /// @param appOwners as in `SessionInfo`
     /// @param startUrl  absolute, starts it again
     /// @param portalUrl absolute
     /// @param reader    the user who is "you" in the sentence; empty where it was somebody else's
@@ -231,6 +273,7 @@ public sealed interface PageFacts {
             String sentence,
             @Nullable Instant endedAt,
             List<String> lastLines,
+            @Nullable List<String> appOwners,
             String startUrl,
             String portalUrl,
             String reader)

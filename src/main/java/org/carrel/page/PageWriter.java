@@ -44,6 +44,16 @@ final class PageWriter {
         return page(head, status, pageFacts, "/web");
     }
 
+    /// A page of the portal that shows no failure, such as a place in line.
+    /// @param status as programs get it
+    Answer.Whole everyday(RequestHead head, int status, PageFacts pageFacts) {
+        return everyday(head, status, pageFacts, "/web");
+    }
+
+    Answer.Whole everyday(RequestHead head, int status, PageFacts pageFacts, String web) {
+        return page(head, ExpectedRefusals.everyday(head, status), pageFacts, web);
+    }
+
     /// @param web where the static files lie, as this page's address sees it
     Answer.Whole page(RequestHead head, int status, PageFacts pageFacts, String web) {
         return page(head, status, pageFacts, web, List.of(), Map.of());

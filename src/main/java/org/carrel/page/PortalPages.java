@@ -45,6 +45,7 @@ import org.carrel.port.History;
 import org.carrel.port.Machines;
 import org.carrel.port.Pages;
 import org.carrel.port.Pools;
+import org.carrel.port.Publishing;
 import org.carrel.port.Sessions;
 import org.carrel.port.Starts;
 import org.carrel.port.Views;
@@ -61,6 +62,7 @@ public final class PortalPages implements Pages {
     private static final String APPS = "/apps/";
 
     private final PageContext means;
+    private final PublishedPages published;
     private final BrandedFiles files;
     private final Handler api;
     private final Handler ops;
@@ -93,6 +95,7 @@ public final class PortalPages implements Pages {
             Views views,
             History history,
             AppCatalog catalogue,
+            Publishing publishing,
             Auth auth,
             Users users,
             ProviderSignIn providers,
@@ -108,7 +111,7 @@ public final class PortalPages implements Pages {
             List<Face> faces,
             PortalSettings settings) {}
 
-    /// The words of an older system, on the portal's host.
+    /// The words of another system, on the portal's host.
     /// @param knows a path that is its own and none of ours
     public record Face(Predicate<String> knows, Handler words) {}
 
@@ -140,6 +143,7 @@ public final class PortalPages implements Pages {
         users = parts.users();
         invitations = new InvitationPages(means, users.invitations());
         providers = new ProviderPages(means, signIn);
+        published = new PublishedPages(means, parts.publishing());
         start = new StartPages(means);
         join = new JoinPages(means);
         VisitorPageWriter plain = new VisitorPageWriter(means.writer());
@@ -159,7 +163,9 @@ public final class PortalPages implements Pages {
         if (path.startsWith(Addresses.SESSIONS)) return means.absent(request);
         for (Face face : faces) if (face.knows().test(path)) return face.words().answer(request);
         if (path.equals("/metrics") || path.startsWith("/health/")) return ops.answer(request);
-        if (path.startsWith("/api/")) return renewing(request, api.answer(request));
+        if (path.startsWith("/api/")) return renewing(request, ExpectedRefusals.toScript(head, api.answer(request)));
+        if (request.principal().filter(Principal::onlyPublishes).isPresent() && needsUser(path))
+            return Problems.of(head, 403, "this token is for publishing; pages need the scope use");
         if (MultiplexedEvents.areMeant(head)) return joined.answer(request);
         return switch (head.method()) {
             case "GET", "HEAD" -> FrameSignInPages.keepingOpener(head, show(request, path));
@@ -173,7 +179,7 @@ public final class PortalPages implements Pages {
     @Override
     public Answer beside(Request request, Destination.Beside place) throws IOException, InterruptedException {
         if (MultiplexedEvents.areMeant(request.head())) return joined.answer(request);
-        return beside.answer(request, place);
+        return ExpectedRefusals.toScript(request.head(), beside.answer(request, place));
     }
 
     @Override
@@ -213,7 +219,7 @@ public final class PortalPages implements Pages {
         if (!needsUser(path)) return notHere(request);
         if (path.equals("/handover") && OriginHandoverPages.isQuiet(request)) return handOver.promiseQuietly(request);
         Optional<Answer> visit = forVisitor(request, path);
-        if (visit.isPresent()) return visit.get();
+        if (visit.isPresent()) return ExpectedRefusals.toScript(head, visit.get());
         if (FramePages.areMeant(request)) return frames.portal(request);
         Optional<Principal> who = request.principal();
         if (who.isEmpty()) {
@@ -263,6 +269,7 @@ public final class PortalPages implements Pages {
                 || path.equals("/handover")
                 || path.startsWith("/app/")
                 || path.startsWith(APPS)
+                || PublishedPages.knows(path)
                 || path.startsWith("/wait/");
     }
 
@@ -271,21 +278,26 @@ public final class PortalPages implements Pages {
             boolean manages = means.catalogue().entries().stream()
                     .anyMatch(it -> it.app().audience().isManagedBy(who));
             return means.writer()
-                    .page(request.head(), 200, new HomeFacts(means.title(), means.me(request, who), manages));
+                    .page(
+                            request.head(),
+                            200,
+                            new HomeFacts(means.title(), means.me(request, who), manages, published.concern(who)));
         }
         if (path.equals("/cluster")) {
             return means.writer().page(request.head(), 200, new ClusterFacts(means.title(), means.me(request, who)));
         }
         if (path.startsWith(APPS)) return managed(request, path.substring(APPS.length()), who);
+        if (PublishedPages.knows(path))
+            return published.show(request, who, passwordOf(who.person()), again(who.person()));
         if (path.equals("/history"))
-            return means.writer().page(request.head(), 200, new HistoryFacts(means.title(), means.me(request, who)));
+            return means.writer()
+                    .page(request.head(), 200, new HistoryFacts(means.title(), means.me(request, who), zone()));
         if (path.equals("/courses"))
             return means.writer()
                     .page(request.head(), 200, new PageFacts.CoursesFacts(means.title(), means.me(request, who)));
         if (path.equals("/usage")) {
-            String zone = UsageInfo.zone(ZoneId.systemDefault());
             return means.writer()
-                    .page(request.head(), 200, new UsageFacts(means.title(), means.me(request, who), zone));
+                    .page(request.head(), 200, new UsageFacts(means.title(), means.me(request, who), zone()));
         }
         if (path.equals("/account"))
             return means.writer()
@@ -296,14 +308,15 @@ public final class PortalPages implements Pages {
                                     means.title(),
                                     means.me(request, who),
                                     passwordOf(who.person()),
-                                    again(who.person())));
+                                    again(who.person()),
+                                    published.concern(who)));
         if (path.equals("/admin") || path.equals("/audit") || path.equals("/pools") || path.equals("/people")) {
             // the same answer as for a page that isn't there
             if (!who.isAdmin()) return means.absent(request);
             Me me = means.me(request, who);
             PageFacts pageFacts = switch (path) {
                 case "/admin" -> new AdminFacts(means.title(), me);
-                case "/audit" -> new PageFacts.AuditFacts(means.title(), me);
+                case "/audit" -> new PageFacts.AuditFacts(means.title(), me, zone());
                 case "/people" ->
                     new PeopleFacts(
                             means.title(),
@@ -324,6 +337,10 @@ public final class PortalPages implements Pages {
         return path.startsWith("/wait/") ? start.waiting(request, who) : start.open(request, who);
     }
 
+    private static String zone() {
+        return UsageInfo.zone(ZoneId.systemDefault());
+    }
+
     private Answer managed(Request request, String id, Principal who) {
         RequestHead head = request.head();
         Optional<App> managed = means.catalogue().entries().stream()
@@ -332,6 +349,8 @@ public final class PortalPages implements Pages {
                 .findFirst();
         if (managed.isEmpty()) return means.absent(request);
         App app = managed.get();
+        Optional<String> own = app.launching().published().map(it -> PublishedPages.pathOf(it.guid()));
+        if (own.isPresent()) return PageWriter.redirect(302, own.get());
         String startUrl = head.scheme() + "://" + head.authority() + "/app/" + id;
         return means.writer()
                 .page(

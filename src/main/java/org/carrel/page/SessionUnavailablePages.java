@@ -121,7 +121,7 @@ final class SessionUnavailablePages {
         NoticeFacts facts = new NoticeFacts(
                 means.title(), 503, "booting", "Your machine is starting", why, "", "", BOOTING.toSeconds());
         return means.writer()
-                .page(request.head(), 503, facts, web(place))
+                .everyday(request.head(), 503, facts, web(place))
                 .with("Retry-After", Long.toString(BOOTING.toSeconds()));
     }
 
@@ -132,8 +132,8 @@ final class SessionUnavailablePages {
         String portal = base(request, place);
         if (session.isPresent()) return means.ended(request, session.get(), end, portal, web(place));
         EndedFacts facts = new EndedFacts(
-                means.title(), "The session", end.sentence(), null, List.of(), portal + "/", portal + "/", "");
-        return means.writer().page(request.head(), 410, facts, web(place));
+                means.title(), "The session", end.sentence(), null, List.of(), null, portal + "/", portal + "/", "");
+        return means.writer().everyday(request.head(), 410, facts, web(place));
     }
 
     /// Somebody's bookmark may be of a session that ended last week.

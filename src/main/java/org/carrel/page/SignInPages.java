@@ -111,7 +111,14 @@ final class SignInPages {
                 yield with(PageWriter.redirect(303, next), means.auth().welcome(account, request.head()));
             }
             case Outcome.Wrong() ->
-                form(request, 401, next, user, "wrong", "Name or password is wrong", Optional.empty());
+                form(
+                        request,
+                        ExpectedRefusals.everyday(request.head(), 401),
+                        next,
+                        user,
+                        "wrong",
+                        "Name or password is wrong",
+                        Optional.empty());
             case Outcome.Wait(var left) ->
                 form(request, 429, next, user, "wait", "Too many attempts; wait a little", Optional.of(left));
             case Outcome.Busy(var left) ->

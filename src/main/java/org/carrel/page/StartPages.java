@@ -100,7 +100,7 @@ final class StartPages {
         if (session.isEmpty()) return means.absent(request);
         return switch (session.get().state()) {
             case SessionState.Ready _ -> lead(request, session.get());
-            case SessionState.Ended ended -> ended(request, session.get().key(), ended);
+            case SessionState.Ended ended -> ended(request, session.get(), ended);
             case SessionState.Reserved _, SessionState.Starting _, SessionState.Draining _ ->
                 means.writer().page(request.head(), 200, waitingFacts(request, who, session.get()));
         };
@@ -176,7 +176,7 @@ final class StartPages {
                                 means.settings().elsewhere().keepsFiles().test(entry.app()))
                         .map(_ -> session.owner().value())
                         .orElse(null));
-        return means.writer().page(request.head(), 503, facts);
+        return means.writer().everyday(request.head(), 503, facts);
     }
 
     private Answer begin(Request request, Principal who, Entry entry, SessionKey key) throws InterruptedException {
@@ -317,7 +317,7 @@ final class StartPages {
                 Math.max(1, waiting.again().toSeconds()),
                 waits,
                 List.of());
-        return means.writer().page(request.head(), 503, facts).with("Retry-After", "2");
+        return means.writer().everyday(request.head(), 503, facts).with("Retry-After", "2");
     }
 
     /// What a place in line is for, where it isn't for any session of the app.
@@ -349,7 +349,7 @@ final class StartPages {
                 null,
                 null,
                 own);
-        return means.writer().page(request.head(), 409, facts);
+        return means.writer().everyday(request.head(), 409, facts);
     }
 
     private WaitingFacts waitingFacts(Request request, Principal who, Session session) {
@@ -368,19 +368,22 @@ final class StartPages {
                 resource,
                 landing(request).behind(PageContext.startPath(session.key())),
                 landing(request).below(),
+                means.appOwners(session),
                 means.me(request, who));
     }
 
-    private Answer ended(Request request, SessionKey key, SessionState.Ended ended) {
+    private Answer ended(Request request, Session session, SessionState.Ended ended) {
+        SessionKey key = session.key();
         EndedFacts facts = new EndedFacts(
                 means.title(),
                 means.titleOf(key.app()),
                 ended.end().sentence(),
                 ended.at(),
-                PageContext.lastLines(ended.end()),
+                means.lastLines(request, session, ended.end()),
+                means.appOwners(session),
                 landing(request).behind(PageContext.startPath(key)),
                 "/",
                 key.owner().value());
-        return means.writer().page(request.head(), 410, facts);
+        return means.writer().everyday(request.head(), 410, facts);
     }
 }

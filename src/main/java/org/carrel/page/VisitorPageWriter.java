@@ -104,6 +104,12 @@ final class VisitorPageWriter {
         }
     }
 
+    /// One that shows no failure, such as a place in line.
+    /// @param status as programs get it
+    Answer.Whole everyday(RequestHead head, int status, Shown shown, List<String> sites) {
+        return page(head, ExpectedRefusals.everyday(head, status), shown, sites);
+    }
+
     /// @param sites that may show it within their pages
     Answer.Whole page(RequestHead head, int status, Shown shown, List<String> sites) {
         Map<String, String> bundle = writer.words(head);

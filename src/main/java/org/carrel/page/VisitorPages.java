@@ -116,7 +116,7 @@ final class VisitorPages {
         String anew = means.landing(request.head())
                 .behind("/app/" + entry.app().id(), DeepLink.ENTER, DeepLink.ELSEWHERE + "=1");
         Shown shown = shown(entry, "unreachable").withButton(anew).goingOnTo(again, LATER);
-        return writer.page(request.head(), 503, shown, sites(entry)).with("Retry-After", "" + LATER.toSeconds());
+        return writer.everyday(request.head(), 503, shown, sites(entry)).with("Retry-After", "" + LATER.toSeconds());
     }
 
     private static List<String> sites(Entry entry) {
@@ -190,7 +190,7 @@ final class VisitorPages {
         Shown shown = shown(entry, wait.address() ? "address" : "line")
                 .inLine(wait.place(), wait.expected())
                 .goingOnTo(again(request, entry.app(), ticket), SOON);
-        return writer.page(request.head(), 503, shown, sites(entry)).with("Retry-After", "" + SOON.toSeconds());
+        return writer.everyday(request.head(), 503, shown, sites(entry)).with("Retry-After", "" + SOON.toSeconds());
     }
 
     private String again(Request request, App app, Optional<RequestId> ticket) {
@@ -286,7 +286,7 @@ final class VisitorPages {
         String state =
                 end instanceof End.Failed || end instanceof End.Exited || end instanceof End.Lost ? "failed" : "over";
         Shown shown = Shown.of(state, means.titleOf(session.app()), web).withButton(portal + "/app/" + session.app());
-        return writer.page(head, 410, shown, sitesOf(session));
+        return writer.everyday(head, 410, shown, sitesOf(session));
     }
 
     private List<String> sitesOf(Session session) {

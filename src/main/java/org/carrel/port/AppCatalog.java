@@ -1,6 +1,8 @@
 package org.carrel.port;
 
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -8,8 +10,12 @@ import java.util.stream.Collectors;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.MachineApp;
+import org.carrel.domain.app.Published;
+import org.carrel.domain.publish.LogReaders;
 import org.carrel.domain.quota.Allowance;
 import org.carrel.domain.quota.GroupRules;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 
@@ -24,6 +30,23 @@ public interface AppCatalog {
 
     default Optional<Entry> find(AppId id) {
         return entries().stream().filter(entry -> entry.app().id().equals(id)).findFirst();
+    }
+
+    /// What this very session would begin with on this machine: of a published app its name may mean another version.
+    default Optional<Entry> find(SessionKey key) {
+        return find(key.app());
+    }
+
+    /// Whether a published app's files are on this machine, after a wait for them.
+    /// @throws IOException when they can't be had, or don't run here
+    default boolean awaitFiles(Published published, Duration wait) throws IOException, InterruptedException {
+        throw new IOException("nothing is published here");
+    }
+
+    /// Of a session of a published app, also of a deleted one.
+    /// @return empty for others: their log is their user's
+    default Optional<LogReaders> logReaders(Session session) {
+        return Optional.empty();
     }
 
     /// Apps that no node starts: see `MachineApp`.

@@ -83,6 +83,11 @@ public interface Audit {
         NOTICE,
         /// somebody planned, changed or deleted a course
         COURSE,
+        /// somebody made a published app, uploaded a version, or changed its title, audience or variables
+        PUBLISHED_CHANGED,
+        /// somebody had a version built, or made it the live one
+        PUBLISHED_DEPLOYED,
+        PUBLISHED_DELETED,
         SETTINGS_READ;
 
         public String word() {

@@ -92,6 +92,10 @@ public interface Node {
     /// @throws IOException also when it has just started
     BackupDesk backup() throws IOException;
 
+    /// Its part in published apps.
+    /// @throws IOException also when it has just started
+    PublishDesk publishing() throws IOException;
+
     /// Whom its own users file names.
     /// @param known digest of such a file; of the same one no users are told
     FileUsers fileUsers(String known) throws IOException, InterruptedException;

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.Require;
+import org.carrel.domain.user.ClientKey;
 import org.carrel.domain.user.UserId;
 
 /// What each gateway of a cluster must know of proofs: sign-ins that were ended, tokens that were made or revoked.
@@ -39,7 +41,15 @@ public interface SharedProofs {
 
         /// @param digest  of the token, 43 of base64url
         /// @param revoked it was made and holds no more
-        record Token(String digest, UserId user, Set<String> scopes, Instant created, Instant expires, boolean revoked)
+        /// @param key     of a client that signs its requests
+        record Token(
+                String digest,
+                UserId user,
+                Set<String> scopes,
+                Instant created,
+                Instant expires,
+                boolean revoked,
+                Optional<ClientKey> key)
                 implements Fact {
             public Token {
                 scopes = Set.copyOf(scopes);

@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.api.ClaimInfo;
+import org.carrel.domain.publish.PublishedApp;
+import org.carrel.domain.publish.Release;
 import org.carrel.remote.NodeCall.Handler;
 import org.carrel.remote.Words.Nothing;
 import org.carrel.trust.Role;
@@ -113,6 +115,40 @@ final class NodeCalls {
     /// planned at gateways; agents make sessions ready for them
     static final NodeCall<CourseNews.Ask, CourseNews.Told> COURSES =
             row("/v1/courses", ANY, GATEWAYS, CourseNews.Ask.class, CourseNews.Told.class, NodeServer::courses);
+
+    // published apps: gateways say what there is, and any node may have its files
+    static final NodeCall<PublishWords.AskChanges, PublishWords.Changes> PUBLISHED_CHANGES = row(
+            "/v1/published/changes",
+            ANY,
+            GATEWAYS,
+            PublishWords.AskChanges.class,
+            PublishWords.Changes.class,
+            PublishWords::changes);
+    static final NodeCall<PublishedApp, Nothing> PUBLISHED_LEARN =
+            row("/v1/published/learn", GATEWAYS, ANY, PublishedApp.class, Nothing.class, PublishWords::learn);
+    static final NodeCall<PublishWords.Build, PublishWords.Objection> PUBLISHED_BUILD = row(
+            "/v1/published/build",
+            GATEWAYS,
+            AGENTS,
+            PublishWords.Build.class,
+            PublishWords.Objection.class,
+            PublishWords::build);
+    static final NodeCall<PublishWords.AskStatus, PublishWords.MaybeStatus> PUBLISHED_STATUS = row(
+            "/v1/published/status",
+            GATEWAYS,
+            AGENTS,
+            PublishWords.AskStatus.class,
+            PublishWords.MaybeStatus.class,
+            PublishWords::status);
+    static final NodeCall<PublishWords.AskArchive, PublishWords.MaybePiece> PUBLISHED_PIECE = row(
+            "/v1/published/piece",
+            ANY,
+            ANY,
+            PublishWords.AskArchive.class,
+            PublishWords.MaybePiece.class,
+            PublishWords::piece);
+    static final NodeCall<Release, PublishWords.Held> PUBLISHED_HOLD =
+            row("/v1/published/hold", AGENTS, ANY, Release.class, PublishWords.Held.class, PublishWords::hold);
 
     // users' homes
 

@@ -17,6 +17,7 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.membership.MembershipClaim;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.ClientKey;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
@@ -31,6 +32,7 @@ import org.carrel.port.HandOverCodes;
 import org.carrel.port.HomeDesk;
 import org.carrel.port.Node;
 import org.carrel.port.Probes;
+import org.carrel.port.PublishDesk;
 import org.carrel.port.ReplicaDesk;
 import org.carrel.port.SharedCourses;
 import org.carrel.port.SharedNotice;
@@ -296,7 +298,7 @@ public final class NodeServer implements Calls, AutoCloseable {
                         : null);
     }
 
-    private String id() {
+    String id() {
         return parts.trust().node().value();
     }
 
@@ -322,7 +324,8 @@ public final class NodeServer implements Calls, AutoCloseable {
                             List.copyOf(it.scopes()),
                             it.created(),
                             it.expires(),
-                            it.revoked()));
+                            it.revoked(),
+                            it.key().map(ClientKey::text).orElse(null)));
             }
         return new Words.Proofs(id(), told.run(), told.position(), told.items().size(), signedOut, allBefore, tokens);
     }
@@ -348,6 +351,10 @@ public final class NodeServer implements Calls, AutoCloseable {
 
     CourseNews.Told courses(Peer peer, CourseNews.Ask asked) throws InterruptedException {
         return new CourseNews.Told(id(), parts.courses().after(asked.version(), CourseNews.PATIENCE));
+    }
+
+    PublishDesk publishing() throws IOException {
+        return node.publishing();
     }
 
     MaybeText promise(Peer peer, Words.Promise asked) throws IOException, InterruptedException {

@@ -33,6 +33,7 @@ import org.carrel.port.FileUsers;
 import org.carrel.port.HomeDesk;
 import org.carrel.port.Node;
 import org.carrel.port.Pools;
+import org.carrel.port.PublishDesk;
 import org.carrel.port.ReplicaDesk;
 import org.carrel.port.ServiceStatus;
 import org.carrel.port.SharingAnswer;
@@ -199,6 +200,11 @@ final class RemoteNode implements Node {
     @Override
     public BackupDesk backup() {
         return new RemoteBackup(this);
+    }
+
+    @Override
+    public PublishDesk publishing() {
+        return new RemotePublishing(this);
     }
 
     @Override

@@ -5,9 +5,11 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import org.carrel.domain.machine.NodeId;
+import org.carrel.domain.user.ClientKey;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.UserId;
 import org.carrel.door.PeerCalls;
@@ -110,7 +112,8 @@ public final class SharedNews implements AutoCloseable {
                     Set.copyOf(it.scopes()),
                     it.created(),
                     it.expires(),
-                    it.revoked()));
+                    it.revoked(),
+                    Optional.ofNullable(it.key()).map(ClientKey::new)));
         return facts;
     }
 

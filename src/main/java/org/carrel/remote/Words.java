@@ -331,7 +331,13 @@ final class Words {
     }
 
     record TokenWords(
-            String digest, String user, List<String> scopes, Instant created, Instant expires, boolean revoked) {
+            String digest,
+            String user,
+            List<String> scopes,
+            Instant created,
+            Instant expires,
+            boolean revoked,
+            @Nullable String key) {
         TokenWords {
             Wire.must(digest, "digest");
             Wire.must(user, "user");

@@ -36,6 +36,7 @@ import org.carrel.port.Members;
 import org.carrel.port.Nodes;
 import org.carrel.port.Notices;
 import org.carrel.port.Pools;
+import org.carrel.port.Publishing;
 import org.carrel.port.Replicas;
 import org.carrel.port.ServiceLauncher;
 import org.carrel.port.Sessions;
@@ -106,13 +107,14 @@ public final class Api implements Handler {
             Troubles troubles,
             Notices notices,
             Courses courses,
+            Publishing publishing,
             PortalAddress local,
             String version) {}
 
     public Api(Parts parts) {
         csrf = parts.csrf();
         freshProof = new FreshProof(parts.passwords(), parts.confirmations(), csrf);
-        SessionMapper folding = new SessionMapper(parts.addresses(), parts.rules(), parts.local());
+        SessionMapper folding = new SessionMapper(parts.addresses(), parts.rules(), parts.local(), parts.catalogue());
         History history = new History(parts.views(), parts.at());
         List<Route> routes = new ArrayList<>();
         routes.addAll(
@@ -147,6 +149,8 @@ public final class Api implements Handler {
                 .routes());
         CourseMapper courses = new CourseMapper(parts.courses(), parts.views(), parts.usage(), folding);
         routes.addAll(new CourseResources(parts.courses(), history, courses, parts.audit()).routes());
+        PublishedMapper published = new PublishedMapper(parts.publishing(), parts.catalogue());
+        routes.addAll(new PublishedResources(parts.publishing(), published, parts.people()).routes());
         routes.addAll(new NoticeResources(parts.notices(), parts.audit()).routes());
         routes.addAll(
                 new ServiceResources(parts.services(), parts.views(), parts.catalogue(), parts.audit(), eventStreams)
@@ -232,13 +236,17 @@ public final class Api implements Handler {
 
     private static void allow(Route route, Request request) {
         switch (route.access()) {
-            case ANYONE, PASSWORD, ADMIN_PASSWORD -> {} // a password is checked when all else is right
+            case ANYONE, PASSWORD, ADMIN_PASSWORD, PUBLISH -> {} // a password is checked when all else is right
             case USE -> need(request, Scope.USE);
+            case USE_OR_PUBLISH -> {
+                if (request.principal().filter(who -> who.may(Scope.PUBLISH)).isEmpty()) need(request, Scope.USE);
+            }
             case ADMIN -> need(request, Scope.ADMIN);
         }
     }
 
     private Principal proven(Access access, ApiCall call) throws InterruptedException {
+        if (access == Access.PUBLISH) return freshProof.orPublishToken(call);
         boolean forAdministrators = access == Access.ADMIN_PASSWORD;
         Principal who = freshProof.of(call, forAdministrators);
         if (forAdministrators && !who.isAdmin()) throw call.refuse(403, "only administrators may do that");
@@ -276,7 +284,7 @@ public final class Api implements Handler {
         return Problems.of(request.head(), 405, "this resource knows " + allow).with("Allow", allow);
     }
 
-    private static String shown(String text) {
+    static String shown(String text) {
         String clean = text.replaceAll("\\p{Cntrl}", "?");
         return clean.length() > 40 ? clean.substring(0, 40) + "…" : clean;
     }

@@ -2,8 +2,7 @@ package org.carrel.rest;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -15,28 +14,17 @@ import org.carrel.port.View;
 /// views, so that no more is ever held than one view shows. One reader, on its own virtual thread; `close` may come
 /// from any thread.
 final class ChangeFeed implements Feed<Event> {
-    /// begins keys of things whose disappearance isn't told
-    static final String STAYS = "\0";
-
     private final Feed<View> views;
-    private final Function<View, Map<String, Event>> show;
-    private final Function<String, Event> gone;
+    private final Function<View, List<Event>> news;
     private final Predicate<View> last;
     private final ArrayDeque<Event> pending = new ArrayDeque<>();
-    private Map<String, Event> told = new HashMap<>();
     private boolean finished;
 
-    /// @param show what one reader may see of a view, by a key that stays
-    /// @param gone tells that what a key stood for is no longer there
+    /// @param news what one reader may see of a view, and has not been told yet
     /// @param last after this view the feed ends
-    ChangeFeed(
-            Feed<View> views,
-            Function<View, Map<String, Event>> show,
-            Function<String, Event> gone,
-            Predicate<View> last) {
+    ChangeFeed(Feed<View> views, Function<View, List<Event>> news, Predicate<View> last) {
         this.views = views;
-        this.show = show;
-        this.gone = gone;
+        this.news = news;
         this.last = last;
     }
 
@@ -64,13 +52,7 @@ final class ChangeFeed implements Feed<Event> {
     }
 
     private void tell(View view) {
-        Map<String, Event> now = show.apply(view);
-        now.forEach((key, event) -> {
-            if (!event.equals(told.get(key))) pending.add(event);
-        });
-        for (String key : told.keySet())
-            if (!now.containsKey(key) && !key.startsWith(STAYS)) pending.add(gone.apply(key));
-        told = now;
+        pending.addAll(news.apply(view));
         finished = last.test(view);
     }
 }

@@ -31,7 +31,6 @@ import org.carrel.domain.usage.Tally;
 import org.carrel.domain.usage.UsageQuery;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
-import org.carrel.http.Request;
 import org.carrel.port.UsageReports;
 import org.carrel.port.View;
 import org.carrel.port.Views;
@@ -84,11 +83,11 @@ record CourseMapper(Courses courses, Views views, UsageReports usage, SessionMap
                         .toList());
     }
 
-    AttendanceInfo info(CourseAttendance attendance, Request asked) {
+    AttendanceInfo info(CourseAttendance attendance, ApiCall asked) {
         View view = views.current();
         return new AttendanceInfo(
                 attendance.sessions().stream()
-                        .map(it -> sessions.fold(it, view, sessions.portalOf(asked)))
+                        .map(it -> sessions.fold(it, view, sessions.viewerOf(asked)))
                         .toList(),
                 attendance.broken().stream().map(it -> it.id().value()).toList(),
                 attendance.waiting().stream().map(Owner::value).toList(),

@@ -105,7 +105,7 @@ final class CourseResources {
         Course course = named(call);
         List<Meeting> meetings = course.schedule().meetings().toList();
         Meeting meeting = meetings.get(call.number("week", 1, 1, meetings.size()) - 1);
-        return ApiCall.json(200, mapper.info(CourseAttendance.of(course, meeting, courses, history), call.request()));
+        return ApiCall.json(200, mapper.info(CourseAttendance.of(course, meeting, courses, history), call));
     }
 
     private Stream<Course> managed(ApiCall call) {

@@ -1,21 +1,17 @@
 package org.carrel.rest;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.carrel.api.ApiWords;
-import org.carrel.api.NodeInfo;
-import org.carrel.api.SessionGone;
 import org.carrel.domain.session.Session;
-import org.carrel.domain.session.SessionId;
-import org.carrel.domain.user.Principal;
 import org.carrel.http.Answer;
 import org.carrel.http.Answer.Event;
+import org.carrel.http.Feed;
 import org.carrel.port.Notices;
 import org.carrel.port.Sessions;
 import org.carrel.port.View;
 import org.carrel.port.Views;
 import org.carrel.rest.Route.Shape;
+import org.carrel.rest.SessionMapper.Viewer;
 
 /// What happens, as it happens: server-sent events.
 ///
@@ -28,7 +24,7 @@ final class EventResources {
     private final Sessions sessions;
     private final Views views;
     private final SessionMapper folding;
-    private final NodeMapper nodes;
+    private final NodeEvents nodes;
     private final Notices notices;
     private final EventStreams eventStreams;
 
@@ -39,7 +35,7 @@ final class EventResources {
             NodeMapper nodes,
             Notices notices,
             EventStreams eventStreams) {
-        this.nodes = nodes;
+        this.nodes = new NodeEvents(nodes);
         this.notices = notices;
         this.sessions = sessions;
         this.views = views;
@@ -66,35 +62,21 @@ final class EventResources {
 
     private Answer ofOne(ApiCall apiCall) {
         Session session = SessionResources.sessionFor(apiCall, views);
-        PortalAddress portal = folding.portalOf(apiCall.request());
-        SessionId id = session.id();
+        Viewer viewer = folding.viewerOf(apiCall);
         return eventStreams.open(apiCall, asker -> {
-            Event first = EventStreams.event("session", folding.fold(session, views.current(), portal));
-            return new SessionEvents(first, sessions.watch(id), views, id, portal, folding);
+            Event first = EventStreams.event("session", folding.fold(session, views.current(), viewer));
+            return new SessionEvents(first, sessions.watch(session.id()), views, session, viewer, folding);
         });
     }
 
     private Answer ofAll(ApiCall apiCall) {
         boolean all = apiCall.flag("all");
         PortalAddress portal = folding.portalOf(apiCall.request());
-        return eventStreams.open(
-                apiCall,
-                asker -> new ChangeFeed(
-                        new NoticedViews(views.follow(), notices),
-                        view -> shown(view, asker, all, portal),
-                        key -> EventStreams.event("gone", new SessionGone(key)),
-                        _ -> false));
-    }
-
-    private Map<String, Event> shown(View view, Principal asker, boolean all, PortalAddress portal) {
-        Map<String, Event> events = new LinkedHashMap<>();
-        for (NodeInfo node : nodes.all(view))
-            events.put(ChangeFeed.STAYS + node.name(), EventStreams.event("node", node));
-        for (Session session : view.sessions().values()) {
-            if (!session.owner().equals(asker.user()) && !(all && asker.isAdmin())) continue;
-            events.put(session.id().value(), EventStreams.event("session", folding.fold(session, view, portal)));
-        }
-        events.put(ChangeFeed.STAYS, EventStreams.event("notices", NoticeResources.infos(notices)));
-        return events;
+        return eventStreams.open(apiCall, asker -> {
+            boolean everybodys = all && asker.isAdmin();
+            PortalChanges changes = new PortalChanges(folding, nodes, notices, new Viewer(asker, portal), everybodys);
+            Feed<View> followed = asker.isAdmin() ? views.follow() : views.follow(asker.user());
+            return new ChangeFeed(new NoticedViews(followed, notices), changes::in, _ -> false);
+        });
     }
 }

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.api.ApiWords;
 import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.Scope;
 import org.carrel.http.Request.Proof;
 import org.carrel.rest.Passwords.Checked;
 
-/// Who makes tokens or changes users proves who they are with the request itself, or did so minutes ago on the page
-/// that
-/// asks: a cookie or a token is not enough. Source: docs/adr/0012-a-password-again-for-tokens-and-users.md.
+/// Who makes tokens, or changes users or published apps, proves who they are with the request itself, or did so minutes
+/// ago on the page that asks. Source: docs/adr/0012-a-password-again-for-tokens-and-users.md.
 final class FreshProof {
     private static final int MOST_CREDENTIALS = 1024;
 
@@ -43,6 +43,13 @@ final class FreshProof {
                     "confirm",
                     "Say again who you are: " + ApiWords.CONFIRMATION + " takes a password"));
         return apiCall.asker();
+    }
+
+    /// For what programs do again and again: a token that was made for just this is as good.
+    Principal orPublishToken(ApiCall apiCall) throws InterruptedException {
+        if (apiCall.request().proof() != Proof.TOKEN) return of(apiCall, true);
+        if (apiCall.asker().may(Scope.PUBLISH)) return apiCall.asker();
+        throw apiCall.refuse(403, "this needs the scope \"publish\"");
     }
 
     Principal check(ApiCall apiCall, String user, String password) throws InterruptedException {

@@ -62,7 +62,7 @@ final class HistoryResources {
                 200,
                 new HistoryInfo(
                         found.sessions().stream()
-                                .map(session -> mapper.fold(session, view, mapper.portalOf(apiCall.request())))
+                                .map(session -> mapper.fold(session, view, mapper.viewerOf(apiCall)))
                                 .toList(),
                         found.silent().stream().map(NodeName::value).toList()));
     }

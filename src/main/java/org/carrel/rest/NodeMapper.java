@@ -1,13 +1,14 @@
 package org.carrel.rest;
 
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.carrel.api.NodeInfo;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.Capacity;
@@ -23,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 /// Folds what is known of nodes into what the REST interface shows.
 public final class NodeMapper {
     private final Own own;
+    /// Views come many times a second, and most change no other node.
+    private volatile Map<NodeName, Folded> folded = Map.of();
+
+    private record Folded(OtherNode node, WarmLoad warm, NodeInfo info) {}
 
     /// What this node doesn't say through its agent.
     /// @param roles of this node's certificate
@@ -36,12 +41,19 @@ public final class NodeMapper {
     /// this node first
     List<NodeInfo> all(View view) {
         Map<NodeName, WarmLoad> warm = WarmLoad.byNode(view);
-        return Stream.concat(
-                        view.nodes().stream()
-                                .map(it -> fold(it, it.draining(), warm.getOrDefault(it.name(), WarmLoad.NONE))),
-                        view.others().values().stream()
-                                .map(it -> fold(it, warm.getOrDefault(it.name(), WarmLoad.NONE))))
-                .toList();
+        List<NodeInfo> all = new ArrayList<>();
+        for (NodeFacts it : view.nodes()) all.add(fold(it, it.draining(), warm.getOrDefault(it.name(), WarmLoad.NONE)));
+        Map<NodeName, Folded> next = new HashMap<>();
+        for (OtherNode other : view.others().values()) {
+            WarmLoad its = warm.getOrDefault(other.name(), WarmLoad.NONE);
+            Folded known = folded.get(other.name());
+            if (known == null || known.node != other || !known.warm.equals(its))
+                known = new Folded(other, its, fold(other, its));
+            next.put(other.name(), known);
+            all.add(known.info);
+        }
+        folded = next;
+        return all;
     }
 
     /// @param draining as was just decided; the facts follow

@@ -170,7 +170,9 @@ final class OpenApi {
         return switch (access) {
             case ANYONE -> List.of();
             case PASSWORD, ADMIN_PASSWORD -> List.of(Map.of("password", List.of()), Map.of("cookie", List.of()));
-            case USE, ADMIN -> List.of(Map.of("token", List.of()), Map.of("cookie", List.of()));
+            case PUBLISH ->
+                List.of(Map.of("token", List.of()), Map.of("password", List.of()), Map.of("cookie", List.of()));
+            case USE, ADMIN, USE_OR_PUBLISH -> List.of(Map.of("token", List.of()), Map.of("cookie", List.of()));
         };
     }
 

@@ -44,10 +44,14 @@ record Route(
         /// scope `admin`
         ADMIN,
         /// an administrator who has just proved who they are
-        ADMIN_PASSWORD;
+        ADMIN_PASSWORD,
+        /// scope `use` or `publish`
+        USE_OR_PUBLISH,
+        /// a token with the scope `publish`, or whoever has just proved who they are
+        PUBLISH;
 
         boolean isFresh() {
-            return this == PASSWORD || this == ADMIN_PASSWORD;
+            return this == PASSWORD || this == ADMIN_PASSWORD || this == PUBLISH;
         }
     }
 

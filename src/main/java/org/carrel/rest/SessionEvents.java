@@ -1,34 +1,39 @@
 package org.carrel.rest;
 
 import java.time.Duration;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.carrel.api.SessionGone;
 import org.carrel.api.SessionInfo;
+import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.http.Answer.Event;
 import org.carrel.http.Feed;
 import org.carrel.port.Progress;
 import org.carrel.port.Views;
+import org.carrel.rest.SessionMapper.Viewer;
 
 /// One session's events: as it is, then the stages of its start, then its changes until it has ended.
 /// One reader; `close` may come from any thread.
 final class SessionEvents implements Feed<Event> {
     private final Feed<Progress> stages;
     private final Feed<Event> changes;
+    private final Function<Progress, Event> shown;
     private Optional<Event> first;
+    private Optional<SessionInfo> told = Optional.empty();
     private boolean started;
 
     SessionEvents(
-            Event first,
-            Feed<Progress> stages,
-            Views views,
-            SessionId id,
-            PortalAddress portal,
-            SessionMapper folding) {
+            Event first, Feed<Progress> stages, Views views, Session session, Viewer viewer, SessionMapper folding) {
         this.first = Optional.of(first);
         this.stages = stages;
-        this.changes = changesOf(id, views, portal, folding);
+        SessionId id = session.id();
+        this.changes = new ChangeFeed(
+                views.follow(),
+                view -> news(id, view.session(id).map(it -> folding.fold(it, view, viewer))),
+                view -> view.session(id).filter(it -> it.state().isLive()).isEmpty());
+        this.shown = stage -> EventStreams.event("progress", folding.fold(stage, session, viewer));
     }
 
     @Override
@@ -40,7 +45,7 @@ final class SessionEvents implements Feed<Event> {
         }
         if (started) return changes.next(patience);
         Optional<Progress> stage = stages.next(patience);
-        if (stage.isPresent()) return stage.map(it -> EventStreams.event("progress", SessionMapper.fold(it)));
+        if (stage.isPresent()) return stage.map(shown);
         if (!stages.ended()) return Optional.empty();
         started = true;
         stages.close();
@@ -58,17 +63,11 @@ final class SessionEvents implements Feed<Event> {
         changes.close();
     }
 
-    private static ChangeFeed changesOf(SessionId id, Views views, PortalAddress portal, SessionMapper folding) {
-        return new ChangeFeed(
-                views.follow(),
-                view -> {
-                    Optional<SessionInfo> info = view.session(id).map(session -> folding.fold(session, view, portal));
-                    return info.map(it -> Map.of(id.value(), EventStreams.event("session", it)))
-                            .orElse(Map.of());
-                },
-                key -> EventStreams.event("gone", new SessionGone(key)),
-                view -> view.session(id)
-                        .filter(session -> session.state().isLive())
-                        .isEmpty());
+    /// @param now empty when it has left the lists
+    private List<Event> news(SessionId id, Optional<SessionInfo> now) {
+        if (now.equals(told)) return List.of();
+        told = now;
+        return List.of(now.map(it -> EventStreams.event("session", it))
+                .orElseGet(() -> EventStreams.event("gone", new SessionGone(id.value()))));
     }
 }

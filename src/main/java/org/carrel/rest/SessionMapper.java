@@ -12,14 +12,17 @@ import org.carrel.api.SessionInfo;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.ProxyRules;
+import org.carrel.domain.publish.LogReaders;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.session.Workload;
+import org.carrel.domain.user.Principal;
 import org.carrel.http.Request;
 import org.carrel.http.Request.Proof;
+import org.carrel.port.AppCatalog;
 import org.carrel.port.Progress;
 import org.carrel.port.Sample;
 import org.carrel.port.View;
@@ -30,10 +33,19 @@ public final class SessionMapper {
     private final Supplier<Addresses> addresses;
     private final Function<KindId, ProxyRules> rules;
     private final PortalAddress local;
-    private final Successors successors = new Successors();
+    private final AppCatalog catalogue;
+
+    /// To whom sessions are shown.
+    /// @param portal how they reach it
+    record Viewer(Principal who, PortalAddress portal) {}
 
     /// @param local how the portal is reached, for those who ask through the node's own socket
-    public SessionMapper(Supplier<Addresses> addresses, Function<KindId, ProxyRules> rules, PortalAddress local) {
+    public SessionMapper(
+            Supplier<Addresses> addresses,
+            Function<KindId, ProxyRules> rules,
+            PortalAddress local,
+            AppCatalog catalogue) {
+        this.catalogue = catalogue;
         this.addresses = addresses;
         this.rules = rules;
         this.local = local;
@@ -45,7 +57,12 @@ public final class SessionMapper {
         return new PortalAddress(request.head().scheme(), request.head().authority());
     }
 
-    public SessionInfo fold(Session session, View view, PortalAddress portal) {
+    Viewer viewerOf(ApiCall call) {
+        return new Viewer(call.asker(), portalOf(call.request()));
+    }
+
+    SessionInfo fold(Session session, View view, Viewer viewer) {
+        PortalAddress portal = viewer.portal();
         Optional<Instant> silentSince = session.state().isLive() ? view.silentSince(session) : Optional.empty();
         Optional<Sample> sample =
                 session.state().isLive() && silentSince.isEmpty() ? view.sample(session.id()) : Optional.empty();
@@ -75,22 +92,30 @@ public final class SessionMapper {
                 orNull(verdict.flatMap(SessionMapper::stopsAt)),
                 orNull(verdict.filter(IdleVerdict::stopsAnyway).map(_ -> true)),
                 session.state() instanceof SessionState.Reserved reserved ? (Integer) reserved.ahead() : null,
-                orNull(endOf(session).map(SessionMapper::lastLines).filter(lines -> !lines.isEmpty())),
+                orNull(endOf(session).flatMap(end -> lastLines(end, session, viewer))),
                 orNull(silentSince),
-                orNull(successors.of(session, view).map(SessionId::value)),
+                orNull(successor(session, view).map(SessionId::value)),
                 session.chosen().isEmpty() ? null : session.chosen().options(),
                 session.gpus().isEmpty() ? null : session.gpus(),
-                session.state() instanceof SessionState.Ended ended ? ended.at() : null);
+                session.state() instanceof SessionState.Ended ended ? ended.at() : null,
+                orNull(catalogue.logReaders(session).map(LogReaders::names)));
     }
 
-    static ProgressInfo fold(Progress progress) {
+    ProgressInfo fold(Progress progress, Session session, Viewer viewer) {
         Optional<End> end = progress.end();
         return new ProgressInfo(
                 progress.stage().name().toLowerCase(Locale.ROOT),
                 progress.ahead(),
                 progress.stage() == Progress.Stage.FETCHING ? (Integer) progress.percent() : null,
                 orNull(end.map(End::sentence)),
-                orNull(end.map(SessionMapper::lastLines).filter(lines -> !lines.isEmpty())));
+                orNull(end.flatMap(it -> lastLines(it, session, viewer))));
+    }
+
+    /// The one that its user has now: its machine fell silent, and they began anew elsewhere.
+    private static Optional<SessionId> successor(Session session, View view) {
+        if (!session.state().isLive()
+                || view.session(session.id()).filter(it -> it.state().isLive()).isEmpty()) return Optional.empty();
+        return view.live(session.key()).map(Session::id).filter(id -> !id.equals(session.id()));
     }
 
     private static boolean isRunning(Session session) {
@@ -133,6 +158,14 @@ public final class SessionMapper {
             case IdleVerdict.Warn warn -> Optional.of(warn.stopsAt()).filter(it -> it.isBefore(Instant.MAX));
             case IdleVerdict.Stop _ -> Optional.empty();
         };
+    }
+
+    private Optional<List<String>> lastLines(End end, Session session, Viewer viewer) {
+        boolean mayRead = catalogue
+                .logReaders(session)
+                .map(it -> it.include(viewer.who()))
+                .orElse(true);
+        return Optional.of(lastLines(end)).filter(lines -> mayRead && !lines.isEmpty());
     }
 
     private static List<String> lastLines(End end) {

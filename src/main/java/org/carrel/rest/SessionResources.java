@@ -14,6 +14,7 @@ import org.carrel.api.StartRequest;
 import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.publish.LogReaders;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -38,7 +39,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Sessions: start, look, keep running, stop, read the log. Owners and administrators only; for everybody else a
-/// session doesn't exist.
+/// session doesn't exist. The log of a published app's session is for its `LogReaders` instead.
 final class SessionResources {
     static final String ONE = ApiWords.SESSIONS + "/{id}";
     private static final Logger LOG = LoggerFactory.getLogger(SessionResources.class);
@@ -115,6 +116,7 @@ final class SessionResources {
                 Route.get(ONE + "/logs", "getSessionLog", "The last lines of a session's output")
                         .parameter("lines", Type.WHOLE_NUMBER, "1 to " + MOST_LINES + ", else " + USUAL_LINES)
                         .answers(200, new Shape.Text(), "oldest first")
+                        .fails(403, "it is of a published app that isn't yours; the detail says whom to tell")
                         .fails(404, "no such session, or not yours")
                         .by(this::log));
     }
@@ -126,7 +128,11 @@ final class SessionResources {
                 .filter(SessionId::isWellFormed)
                 .flatMap(text -> views.current().session(new SessionId(text)))
                 .filter(session -> isVisible(session, apiCall))
-                .orElseThrow(() -> apiCall.refuse(404, "no such session; " + ApiWords.SESSIONS + " lists yours"));
+                .orElseThrow(() -> absent(apiCall));
+    }
+
+    private static Refusal absent(ApiCall apiCall) {
+        return apiCall.refuse(404, "no such session; " + ApiWords.SESSIONS + " lists yours");
     }
 
     private static boolean isVisible(Session session, ApiCall apiCall) {
@@ -149,7 +155,7 @@ final class SessionResources {
                 .filter(session -> app.isEmpty() || session.app().value().equals(app.get()))
                 .filter(session -> state.isEmpty() || session.state().word().equals(state.get()))
                 .sorted(NEWEST_FIRST)
-                .map(session -> folding.fold(session, view, folding.portalOf(apiCall.request())))
+                .map(session -> folding.fold(session, view, folding.viewerOf(apiCall)))
                 .toList();
         return ApiCall.json(200, new Items<>(found));
     }
@@ -291,7 +297,7 @@ final class SessionResources {
                 .filter(SessionId::isWellFormed)
                 .flatMap(id -> views.current().session(new SessionId(id)));
         Optional<Session> past = present.isPresent() ? Optional.empty() : pastLogs.find(apiCall.name("id"));
-        Session session = past.filter(it -> isVisible(it, apiCall)).orElseGet(() -> session(apiCall));
+        Session session = readable(present.or(() -> past).orElseThrow(() -> absent(apiCall)), apiCall);
         if (!session.owner().equals(apiCall.asker().user())) audit.note(entry(What.LOG_READ, session, apiCall));
         List<String> printed = past.isPresent() ? pastLogs.last(session, lines) : sessions.log(session.id(), lines);
         for (String line : printed) text.append(line).append('\n');
@@ -301,12 +307,24 @@ final class SessionResources {
                 .with("X-Content-Type-Options", "nosniff");
     }
 
+    private Session readable(Session session, ApiCall apiCall) {
+        Optional<LogReaders> readers = appCatalog.logReaders(session);
+        if (readers.filter(it -> it.include(apiCall.asker())).isPresent()) return session;
+        if (!isVisible(session, apiCall)) throw absent(apiCall);
+        if (readers.isEmpty()) return session;
+        List<String> owners = readers.get().names();
+        throw apiCall.refuse(
+                403,
+                "the log of a published app is for its owners; if something is wrong, tell "
+                        + (owners.isEmpty() ? "an administrator" : String.join(", ", owners)));
+    }
+
     private Session session(ApiCall apiCall) {
         return sessionFor(apiCall, views);
     }
 
     private SessionInfo info(Session session, ApiCall apiCall) {
-        return folding.fold(session, views.current(), folding.portalOf(apiCall.request()));
+        return folding.fold(session, views.current(), folding.viewerOf(apiCall));
     }
 
     /// Its machine knows it no more, or didn't answer.

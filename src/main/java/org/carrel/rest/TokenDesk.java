@@ -6,8 +6,11 @@ import java.util.Optional;
 import java.util.Set;
 import org.carrel.api.TokenAnswer;
 import org.carrel.api.TokenInfo;
+import org.carrel.domain.user.ClientKey;
+import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
+import org.carrel.port.PublishRefusal;
 
 /// Where bearer tokens are made, listed and revoked.
 public interface TokenDesk {
@@ -18,6 +21,12 @@ public interface TokenDesk {
     /// @param digest as of `TokenRequest.digestOf`
     /// @return without the token; empty when there is such a one, or was
     Optional<TokenAnswer> take(UserId user, Set<Scope> scopes, Duration life, String digest);
+
+    /// The same for a publishing client that signs its requests.
+    Optional<TokenAnswer> takeSigned(UserId user, String digest, ClientKey key);
+
+    /// @throws PublishRefusal when a token of the scope `publish` would be of no use to them
+    void requirePublisher(Principal who) throws PublishRefusal;
 
     List<TokenInfo> list(UserId user);
 

@@ -5,15 +5,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.carrel.api.ApiWords;
 import org.carrel.api.Items;
 import org.carrel.api.Me;
+import org.carrel.api.SignedTokenRequest;
 import org.carrel.api.TokenAnswer;
 import org.carrel.api.TokenInfo;
 import org.carrel.api.TokenRequest;
+import org.carrel.domain.user.ClientKey;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
@@ -21,6 +24,7 @@ import org.carrel.http.Answer;
 import org.carrel.port.Audit;
 import org.carrel.port.Audit.Entry;
 import org.carrel.port.Audit.What;
+import org.carrel.port.PublishRefusal;
 import org.carrel.rest.Route.Access;
 import org.carrel.rest.Route.Shape;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +61,13 @@ final class TokenResources {
                         .fails(409, "the token with this digest was made before")
                         .fails(429, "too many attempts; Retry-After says when to try again")
                         .by(this::make),
+                Route.post(ApiWords.SIGNED_TOKENS, "confirmClient", "Let a publishing client act for you, for 365 days")
+                        .to(Access.PASSWORD)
+                        .takes(SignedTokenRequest.class)
+                        .answers(201, new Shape.Record(TokenAnswer.class), "it is among your tokens")
+                        .fails(409, "it was confirmed before")
+                        .fails(429, "too many attempts; Retry-After says when to try again")
+                        .by(this::confirm),
                 Route.get(ApiWords.TOKENS, "listTokens", "Your tokens, without their secrets")
                         .answers(200, new Shape.ListOf(TokenInfo.class), "the tokens")
                         .by(apiCall -> ApiCall.json(
@@ -90,6 +101,26 @@ final class TokenResources {
         TokenAnswer made = digest == null
                 ? tokens.make(who.person(), scopes, life)
                 : taken(who.person(), scopes, life, digest, apiCall);
+        return noted(made, apiCall);
+    }
+
+    private Answer confirm(ApiCall apiCall) throws IOException {
+        SignedTokenRequest client = apiCall.body(SignedTokenRequest.class);
+        requirePublisher(apiCall);
+        String digest = wellFormed(Objects.requireNonNullElse(client.digest(), ""), apiCall);
+        ClientKey key;
+        try {
+            key = new ClientKey(Objects.requireNonNullElse(client.publicKey(), ""));
+        } catch (IllegalArgumentException unfit) {
+            throw apiCall.refuse(400, "publicKey: RSA of 2048 to 4096 bits, in base64url");
+        }
+        TokenAnswer made = tokens.takeSigned(apiCall.asker().person(), digest, key)
+                .orElseThrow(() -> apiCall.refuse(409, "this token was made before; let the command ask again"));
+        return noted(made, apiCall);
+    }
+
+    private Answer noted(TokenAnswer made, ApiCall apiCall) {
+        Principal who = apiCall.asker();
         LOG.info("token made user={} scopes={} expires={}", who.user(), made.scopes(), made.expires());
         audit.note(Entry.of(What.TOKEN_MADE, who.user(), Entry.OK)
                 .with("scopes", String.join(",", made.scopes()))
@@ -100,9 +131,13 @@ final class TokenResources {
 
     /// For a command that asks its user to say yes on a page.
     private TokenAnswer taken(UserId user, Set<Scope> scopes, Duration life, String digest, ApiCall apiCall) {
-        if (!DIGEST.matcher(digest).matches()) throw apiCall.refuse(400, "digest: SHA-256 of a token, in base64url");
-        return tokens.take(user, scopes, life, digest)
+        return tokens.take(user, scopes, life, wellFormed(digest, apiCall))
                 .orElseThrow(() -> apiCall.refuse(409, "this token was made before; let the command ask again"));
+    }
+
+    private static String wellFormed(String digest, ApiCall apiCall) {
+        if (!DIGEST.matcher(digest).matches()) throw apiCall.refuse(400, "digest: SHA-256 of a token, in base64url");
+        return digest;
     }
 
     private Answer revoke(ApiCall apiCall) {
@@ -115,7 +150,7 @@ final class TokenResources {
         return Answer.empty(204);
     }
 
-    private static Set<Scope> scopes(List<String> words, Principal who, ApiCall apiCall) {
+    private Set<Scope> scopes(List<String> words, Principal who, ApiCall apiCall) {
         List<String> mine = new ArrayList<>();
         for (Scope scope : Scope.values()) if (who.may(scope)) mine.add(scope.word());
         if (words.isEmpty()) throw apiCall.refuse(400, "scopes: at least one of " + String.join(", ", mine));
@@ -123,10 +158,19 @@ final class TokenResources {
         for (String word : words) {
             Scope scope = Optional.ofNullable(word)
                     .flatMap(Scope::of)
-                    .filter(who::may)
+                    .filter(it -> it == Scope.PUBLISH || who.may(it))
                     .orElseThrow(() -> apiCall.refuse(400, "scopes: may hold " + String.join(", ", mine)));
             scopes.add(scope);
         }
+        if (scopes.contains(Scope.PUBLISH)) requirePublisher(apiCall);
         return scopes;
+    }
+
+    private void requirePublisher(ApiCall apiCall) {
+        try {
+            tokens.requirePublisher(apiCall.asker());
+        } catch (PublishRefusal refused) {
+            throw apiCall.refuse(refused.status(), refused.sentence());
+        }
     }
 }

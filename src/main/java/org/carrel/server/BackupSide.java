@@ -34,6 +34,7 @@ import org.carrel.port.HomeFiles;
 import org.carrel.port.Nodes;
 import org.carrel.port.Troubles;
 import org.carrel.port.Views;
+import org.carrel.publish.ArchiveStore;
 import org.carrel.trust.ClusterKey;
 
 /// What of this machine is in a backup, and backups of the whole cluster. `NodeRestore` puts it back.
@@ -50,7 +51,7 @@ final class BackupSide implements NodeBackup.Source, AutoCloseable {
     private static final String TAR = ".tar";
 
     /// In the agent's directory: what belongs to a program that runs, and what is fetched again.
-    private static final Set<String> PASSING = Set.of("lock", "control.sock", "local.sock", "fetches");
+    private static final Set<String> PASSING = Set.of("lock", "control.sock", "local.sock", "fetches", "builds");
 
     private final Settings settings;
     private final Path file;
@@ -163,11 +164,14 @@ final class BackupSide implements NodeBackup.Source, AutoCloseable {
                 .forEach(paths::add);
         paths.add(Launchers.homeDirectory(settings));
         paths.add(Launchers.portalDirectory(settings));
+        Path publishing = Launchers.publishingDirectory(settings);
+        paths.add(publishing);
         paths.add(Launchers.nodeDirectory(settings).resolve(PoolSide.OWN_KEY));
         return new FilesPart(
                 paths,
-                path -> agent.equals(path.getParent())
-                        && PASSING.contains(path.getFileName().toString()));
+                path -> path.startsWith(publishing) && ArchiveStore.isUnfinished(path)
+                        || agent.equals(path.getParent())
+                                && PASSING.contains(path.getFileName().toString()));
     }
 
     /// From a copy beside it, since it changes while it is read.

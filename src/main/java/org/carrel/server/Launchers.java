@@ -125,8 +125,13 @@ public final class Launchers implements AutoCloseable {
                 sessionLogDirectory(settings),
                 nodeDirectory(settings),
                 portalDirectory(settings),
+                publishingDirectory(settings),
                 homeDirectory(settings),
                 membershipDirectory(settings))) giveTo(account, own);
+        // it may hold a million files, and none but Carrel's own user ever writes there
+        Path published = publishedDirectory(settings);
+        if (Files.notExists(published)
+                || !Files.getAttribute(published, "unix:uid").equals(account.uid())) giveTo(account, published);
         // one that is there may be somebody else's
         if (settings.backup().isPresent()
                 && Files.notExists(settings.backup().get().to()))
@@ -237,6 +242,16 @@ public final class Launchers implements AutoCloseable {
     /// what people have planned and announced on the portal
     static Path portalDirectory(Settings settings) {
         return settings.stateDirectory().resolve("portal");
+    }
+
+    /// published apps with their secrets, and the archives of their versions
+    static Path publishingDirectory(Settings settings) {
+        return settings.stateDirectory().resolve("publishing");
+    }
+
+    /// those archives as sessions read them; made anew where it is missing
+    static Path publishedDirectory(Settings settings) {
+        return settings.stateDirectory().resolve("published");
     }
 
     /// what membership must know again after a restart

@@ -43,6 +43,7 @@ import org.carrel.port.FileUsers;
 import org.carrel.port.HomeDesk;
 import org.carrel.port.Node;
 import org.carrel.port.Pools;
+import org.carrel.port.PublishDesk;
 import org.carrel.port.ReplicaDesk;
 import org.carrel.port.ServiceStatus;
 import org.carrel.port.SharingAnswer;
@@ -62,6 +63,7 @@ final class LocalNode implements Node {
     private volatile Optional<HomeDesk> homes = Optional.empty();
     private volatile Optional<ReplicaDesk> replicas = Optional.empty();
     private volatile Optional<BackupDesk> backup = Optional.empty();
+    private volatile Optional<PublishDesk> publishing = Optional.empty();
     private volatile Optional<Pools> pools = Optional.empty();
     private volatile Optional<UsersFile> usersFile = Optional.empty();
     private volatile Optional<Directories> directories = Optional.empty();
@@ -97,6 +99,10 @@ final class LocalNode implements Node {
 
     void serves(BackupDesk opened) {
         backup = Optional.of(opened);
+    }
+
+    void serves(PublishDesk opened) {
+        publishing = Optional.of(opened);
     }
 
     void serves(UsersFile opened) {
@@ -205,6 +211,11 @@ final class LocalNode implements Node {
     @Override
     public BackupDesk backup() throws IOException {
         return there(backup, "backup");
+    }
+
+    @Override
+    public PublishDesk publishing() throws IOException {
+        return there(publishing, "published apps");
     }
 
     @Override

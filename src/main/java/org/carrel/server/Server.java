@@ -35,6 +35,7 @@ import org.carrel.auth.register.ProviderWatch;
 import org.carrel.auth.register.UserDesk;
 import org.carrel.auth.register.UserRegister;
 import org.carrel.cluster.Membership;
+import org.carrel.compat.connect.ConnectFace;
 import org.carrel.compat.picluster.NodeTable;
 import org.carrel.compat.picluster.PiClusterFace;
 import org.carrel.compat.pool.MachineGate;
@@ -81,10 +82,12 @@ import org.carrel.port.BackupDesk;
 import org.carrel.port.History;
 import org.carrel.port.Members;
 import org.carrel.port.Pools;
+import org.carrel.port.Publishing;
 import org.carrel.port.SessionExtras;
 import org.carrel.port.Starts;
 import org.carrel.port.Troubles;
 import org.carrel.port.UsageReports;
+import org.carrel.publish.OwnPublishDesk;
 import org.carrel.rest.Api;
 import org.carrel.rest.NodeMapper;
 import org.carrel.rest.NodeTimeline;
@@ -128,6 +131,8 @@ public final class Server implements AutoCloseable {
     private final ProviderSignIn providers;
     private final LiveAppCatalog catalogue;
     private final AppSources sources;
+    private final PublishingSide published;
+    private final Publishing publishing;
     private final CourseBook courses;
     /// with their files, and as courses want them
     private final AppCatalog offered;
@@ -231,8 +236,9 @@ public final class Server implements AutoCloseable {
                     Launchers.agentDirectory(settings).resolve("fetches"),
                     settings.runDirectory()));
 
+            published = open(new PublishingSide(settings, sources, launcher, users::groupsOf, time));
             courses = CourseBook.open(Launchers.portalDirectory(settings).resolve("courses"), time);
-            offered = new CourseCatalog(sources, courses, plugIns::warms, time);
+            offered = new CourseCatalog(published.catalog, courses, plugIns::warms, time);
             Optional<NodeIdentity> me = Optional.empty();
             if (clusterKey.isPresent()) me = Optional.of(ClusterSide.identity(settings));
             Instant began = time.instant();
@@ -259,6 +265,9 @@ public final class Server implements AutoCloseable {
             homes = open(HomeSide.open(settings, copied, catalogue, plugIns));
             NodeAnswers placing = new NodeAnswers(settings.node().name(), agent, homes.homes(), time);
             here = new LocalNode(agent, placing, ledger.own(), history, audit, endedLogs);
+            OwnPublishDesk publishDesk = published.desk(agent);
+            open(publishDesk.builds());
+            here.serves(publishDesk);
             here.serves(usersFile);
             here.serves(Launchers.directories(settings));
 
@@ -279,6 +288,7 @@ public final class Server implements AutoCloseable {
             cluster = open(ClusterSide.open(
                     trust, settings, forDoor, agent, here, auth, register, notices, courses, metrics, audit, time));
             placing.count(cluster.views, catalogue);
+            publishing = published.serve(agent, cluster, audit);
             otherUsersFiles = new OtherUsersFiles(cluster.views, cluster.nodes, time);
             Map<ProviderId, SubjectLookup> lookups = providers.lookups();
             directories.forEach(it -> lookups.put(it.id(), it));
@@ -325,6 +335,7 @@ public final class Server implements AutoCloseable {
                     traffic));
             cluster.peering.flatMap(ClusterSide.Peering::webDoor).ifPresent(gateway::leadTo);
             gateway.leadTo(fronts);
+            gateway.keep(published.catalog);
             if (cluster.peering.isPresent())
                 membership = Optional.of(
                         open(InCluster.open(cluster.peering.get(), settings, agent, offered, homes, metrics, time)));
@@ -425,7 +436,7 @@ public final class Server implements AutoCloseable {
                 settings.ledger().prices(),
                 this::addresses,
                 plugIns::rules,
-                AuthFaces.tokens(auth),
+                AuthFaces.tokens(auth, publishing),
                 AuthFaces.passwords(auth),
                 AuthFaces.confirmations(auth),
                 AuthFaces.csrf(auth),
@@ -442,6 +453,7 @@ public final class Server implements AutoCloseable {
                                 enrolments,
                                 new DifferingUsers(cluster.views, cluster.nodes, () -> usersFile.told("")),
                                 sources,
+                                published.troubles(),
                                 agent.troubles(),
                                 ledger.troubles(),
                                 homes.troubles(),
@@ -450,7 +462,7 @@ public final class Server implements AutoCloseable {
                 notices,
                 new Courses(
                         courses,
-                        sources,
+                        published.catalog,
                         plugIns::warms,
                         administered::all,
                         placements::knownNodes,
@@ -458,6 +470,7 @@ public final class Server implements AutoCloseable {
                         placements::inLine,
                         cluster::isGateway,
                         time),
+                publishing,
                 new PortalAddress(settingsMapping.scheme(), settingsMapping.portalHost() + ":" + first.port()),
                 version()));
     }
@@ -475,6 +488,7 @@ public final class Server implements AutoCloseable {
                 cluster.views,
                 new History(cluster.views, cluster.nodes),
                 offered,
+                publishing,
                 auth,
                 administered,
                 providers,
@@ -504,6 +518,8 @@ public final class Server implements AutoCloseable {
                 PiClusterFace::knows,
                 new PiClusterFace(new NodeTable(cluster.views, this::clusterAddress), agent, audit)));
         faces.add(new PortalPages.Face(PoolFace.PATH::equals, new PoolFace(pools, audit)));
+        faces.add(new PortalPages.Face(
+                ConnectFace::knows, new ConnectFace(publishing, auth.identities(), InstantSource.system())));
         if (settings.faces().shinyProxy())
             faces.add(new PortalPages.Face(ShinyProxyFace::knows, new ShinyProxyFace(api, cluster.views)));
         return faces;

@@ -16,6 +16,7 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.Source;
 import org.carrel.domain.user.Owner.Role;
+import org.carrel.launch.Errands;
 import org.carrel.launch.process.Directories;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.support.FakeAgent;
@@ -146,7 +147,7 @@ class SourceFetcherTest {
 
     @Test
     void an_app_gets_to_know_proxies_but_no_password_of_theirs() {
-        assertThat(SourceFetcher.proxies(Map.of(
+        assertThat(Errands.proxies(Map.of(
                         "http_proxy", "http://proxy.example.org:3128",
                         "https_proxy", "http://carrel:secret@proxy.example.org:3128",
                         "no_proxy", "localhost",

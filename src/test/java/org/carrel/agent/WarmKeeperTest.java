@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -20,6 +21,7 @@ import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.Choice;
 import org.carrel.domain.app.Choices;
 import org.carrel.domain.app.Launching;
+import org.carrel.domain.app.Published;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.app.Warm;
 import org.carrel.domain.machine.NodeName;
@@ -33,8 +35,10 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.user.Owner.Role;
+import org.carrel.http.RequestId;
 import org.carrel.launch.Launcher.Life;
 import org.carrel.port.AppCatalog;
+import org.carrel.port.Begun;
 import org.carrel.port.View;
 import org.carrel.support.Await;
 import org.junit.jupiter.api.AfterEach;
@@ -119,6 +123,23 @@ class WarmKeeperTest {
             awaitWarm(agent, 2);
             assertThat(isToldOfWarm(agent, "size=small")).isTrue();
             assertThat(isToldOfWarm(agent, "size=large")).isFalse();
+        }
+    }
+
+    @Test
+    void another_version_of_a_published_app_gets_no_warm_one() throws Exception {
+        try (Agent agent = open(AgentParts.Failpoint.NONE)) {
+            Set<SessionId> before = awaitWarm(agent, 2);
+            Published other = new Published("guid", "another release", Map.of());
+            bench.apps.computeIfPresent(
+                    DESK,
+                    (_, entry) -> new AppCatalog.Entry(
+                            entry.app().launched(entry.app().launching().of(other)), entry.obstacle()));
+
+            assertThat(agent.begin(AgentBench.key("ada", "desk"), new RequestId("trial")))
+                    .isInstanceOfSatisfying(
+                            Begun.Granted.class,
+                            it -> assertThat(before).doesNotContain(it.session().id()));
         }
     }
 

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.domain.app.AppId;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.Scope;
@@ -19,6 +20,8 @@ import org.carrel.port.Identities.Identity;
 import org.carrel.port.News;
 import org.carrel.port.SharedProofs;
 import org.carrel.port.SharedProofs.Fact;
+import org.carrel.port.SignedTokens.Claim;
+import org.carrel.support.SigningClient;
 import org.carrel.support.TestClock;
 import org.carrel.support.TestRequest;
 import org.junit.jupiter.api.AfterEach;
@@ -237,7 +240,14 @@ class ProofsTest {
                 signedOut("x\n1 *"),
                 signedOut(""),
                 token("short", now.plusSeconds(100)),
-                new Fact.Token("a".repeat(43), ADA, Set.of("use"), now, now.plus(Duration.ofDays(400)), false)))
+                new Fact.Token(
+                        "a".repeat(43),
+                        ADA,
+                        Set.of("use"),
+                        now,
+                        now.plus(Duration.ofDays(400)),
+                        false,
+                        Optional.empty())))
             assertThatThrownBy(() -> one.proofs().learn(List.of(senseless)))
                     .isInstanceOf(IllegalArgumentException.class);
         one.proofs().learn(List.of(token("a".repeat(43), now.minusSeconds(1))));
@@ -254,6 +264,60 @@ class ProofsTest {
         assertThat(holdsAt(two, request)).isFalse();
         tell(two, one);
         assertThat(told(one).items()).isEqualTo(told(two).items()).hasSize(1);
+    }
+
+    @Test
+    void a_signed_token_is_known_at_the_other_gateway_and_after_a_restart_until_it_is_revoked() throws Exception {
+        SigningClient client = SigningClient.ONE;
+        String digest = Secrets.digest(client.token());
+        assertThat(two.identities().claimOf(client.token())).isEqualTo(new Claim.Unknown());
+        one.tokens().takeSigned(ADA, digest, client.key());
+        tell(one, two);
+        two.close();
+        two = openAt("two");
+        assertThat(two.identities().claimOf(client.token()))
+                .isEqualTo(new Claim.Confirmed(ACCOUNT.principal(Set.of(Scope.PUBLISH)), client.key()));
+        two.tokens().revoke(ADA, two.tokens().list(ADA).getFirst().id());
+        tell(two, one);
+        assertThat(one.identities().claimOf(client.token())).isEqualTo(new Claim.Ended());
+        assertThat(one.tokens().takeSigned(ADA, digest, client.key())).isEmpty();
+    }
+
+    @Test
+    void a_signed_token_is_of_no_use_to_who_bears_it() throws Exception {
+        String token = Tokens.PREFIX + Secrets.random();
+        one.tokens().takeSigned(ADA, Secrets.digest(token), SigningClient.ONE.key());
+        assertThat(holdsAt(one, TestRequest.get("/").with("Authorization", "Key " + token)))
+                .isFalse();
+    }
+
+    @Test
+    void what_an_older_node_has_left_out_of_a_token_is_learned_from_a_newer_one() throws Exception {
+        SigningClient client = SigningClient.ONE;
+        one.tokens().takeSigned(ADA, Secrets.digest(client.token()), client.key());
+        Fact.Token whole = (Fact.Token) told(one).items().getFirst();
+        Fact bare = new Fact.Token(
+                whole.digest(), ADA, Set.of(), whole.created(), whole.expires(), false, Optional.empty());
+        two.proofs().learn(List.of(bare));
+        assertThat(two.identities().claimOf(client.token())).isEqualTo(new Claim.Unknown());
+        tell(one, two);
+        two.proofs().learn(List.of(bare));
+        assertThat(two.identities().claimOf(client.token())).isInstanceOf(Claim.Confirmed.class);
+        assertThat(told(two).items()).containsExactly(whole);
+    }
+
+    @Test
+    void a_key_for_publishing_holds_at_the_portal_alone_and_no_older_node_finds_it() throws Exception {
+        String key = one.tokens()
+                .make(ADA, Set.of(Scope.PUBLISH), Duration.ofDays(1))
+                .token();
+        TestRequest request = TestRequest.get("/").with("Authorization", "Key " + key);
+        Identity.Known known = (Identity.Known) one.identities().identify(request, Origin.PORTAL);
+        assertThat(known.principal().scopes()).containsExactly(Scope.PUBLISH);
+        assertThat(known.standing().holds()).isTrue();
+        assertThat(one.identities().identify(request, new Origin.OfService(new AppId("site"))))
+                .isInstanceOf(Identity.Refused.class);
+        assertThat(((Fact.Token) told(one).items().getFirst()).digest()).isNotEqualTo(Secrets.digest(key));
     }
 
     private TestRequest signedIn() {
@@ -276,7 +340,7 @@ class ProofsTest {
     }
 
     private static Fact token(String digest, Instant expires) {
-        return new Fact.Token(digest, ADA, Set.of("use"), expires.minusSeconds(100), expires, false);
+        return new Fact.Token(digest, ADA, Set.of("use"), expires.minusSeconds(100), expires, false, Optional.empty());
     }
 
     private static boolean holdsAt(Auth at, TestRequest request) {

@@ -65,6 +65,17 @@ class TokensTest {
     }
 
     @Test
+    void a_file_that_knows_no_keys_opens() throws IOException {
+        String token = tokens.make(ADA, Set.of(Scope.USE), DAY).token();
+        Files.writeString(directory.resolve("tokens"), """
+                {"tokens": [{"digest": "%s", "user": "ada", "scopes": ["use"], "created": "%s", "expires": "%s"}]}
+                """.formatted(
+                        Secrets.digest(token), clock.instant(), clock.instant().plus(DAY)));
+        open();
+        assertThat(tokens.find(token)).isPresent();
+    }
+
+    @Test
     void a_token_ends_at_its_time() throws IOException {
         TokenAnswer made = tokens.make(ADA, Set.of(Scope.USE), DAY);
         clock.advance(DAY.minusSeconds(1));

@@ -248,6 +248,8 @@ class CommandsTest {
                 "quota",
                 "extend",
                 "share",
+                "publish",
+                "published",
                 "ledger",
                 "rserve")) {
             out.reset();

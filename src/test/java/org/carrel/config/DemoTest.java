@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.carrel.config.RInstall.Outcome;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.FrontRules;
@@ -46,6 +47,18 @@ class DemoTest {
                         .demo("n1")
                         .state())
                 .isEqualTo(Path.of("/s/carrel/demo/n1"));
+    }
+
+    @Test
+    void its_nodes_meet_below_the_ports_that_linux_gives_to_outgoing_connections() {
+        DemoNode first = new DemoNode(1, 2);
+        for (int pages = 1; pages < 65_536; pages++) {
+            ClusterSettings cluster = first.cluster(directory, pages);
+            assertThat(Math.max(cluster.door(), cluster.port())).isLessThan(32_768);
+        }
+        assertThat(Stream.of(8080, 8081, 9090, 18_080, 28_080)
+                        .map(pages -> first.cluster(directory, pages).door()))
+                .doesNotHaveDuplicates();
     }
 
     @Test

@@ -231,6 +231,16 @@ class LiveAppCatalogTest {
     }
 
     @Test
+    void the_obstacle_of_a_changed_app_is_asked_for_at_once() throws Exception {
+        written().file("apps: {tool: {kind: web, title: One}}");
+        LiveAppCatalog catalogue = open(app -> Optional.of(app.title()));
+        assertThat(catalogue.entries().getFirst().obstacle()).hasValue("One");
+        written().file("apps: {tool: {kind: web, title: Two}}");
+        catalogue.reload();
+        assertThat(catalogue.entries().getFirst().obstacle()).hasValue("Two");
+    }
+
+    @Test
     void obstacles_are_asked_for_at_most_every_30_s() {
         written().file("apps: {tool: {kind: web}}");
         AtomicInteger asked = new AtomicInteger();

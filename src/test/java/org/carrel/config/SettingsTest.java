@@ -43,6 +43,7 @@ import org.carrel.domain.pool.ExpectedUsers;
 import org.carrel.domain.portal.AccentColor;
 import org.carrel.domain.portal.Branding;
 import org.carrel.domain.portal.Notice;
+import org.carrel.domain.publish.PublishingRules;
 import org.carrel.domain.quota.GroupRule;
 import org.carrel.domain.quota.GroupRules;
 import org.carrel.domain.usage.Prices;
@@ -113,6 +114,7 @@ class SettingsTest {
                         NotifySettings.NONE,
                         Optional.empty(),
                         Optional.empty(),
+                        PublishingRules.USUAL,
                         SessionLogSettings.USUAL,
                         Branding.USUAL,
                         List.of()));
@@ -273,6 +275,17 @@ class SettingsTest {
                   today: {text: {en: "Maintenance at 18:00", fr: "Entretien à 18 h"}, kind: warning, from: 2026-10-05T09:00, until: 2026-10-05T19:00}
                   r: {text: "New: R 4.5"}
                 backup: {to: backups, recipient: %2$s, at: "04:30", every: 12h, keep: 3}
+                publishing:
+                  users: [ben]
+                  groups: [staff]
+                  memory: 512M
+                  memory-limit: 2G
+                  start-timeout: 2m
+                  size: 1G
+                  build-timeout: 2h
+                  build-memory: 8G
+                  cran: /srv/cran/
+                  pypi: https://pypi.lab.example/simple
                 """.formatted(COMMIT, RECIPIENT)).settings();
         assertThat(settings)
                 .isEqualTo(new Settings(
@@ -515,6 +528,16 @@ class SettingsTest {
                                 Optional.empty())),
                         Optional.of(new BackupSettings(
                                 directory.resolve("backups"), RECIPIENT, LocalTime.of(4, 30), Duration.ofHours(12), 3)),
+                        new PublishingRules(
+                                new Audience(Set.of(new UserId("ben")), Set.of("staff")),
+                                new Resources(50, 512L << 20),
+                                Optional.of(2L << 30),
+                                Duration.ofMinutes(2),
+                                1L << 30,
+                                Duration.ofHours(2),
+                                8L << 30,
+                                Optional.of("file:///srv/cran"),
+                                Optional.of("https://pypi.lab.example/simple")),
                         new SessionLogSettings(Duration.ofDays(30), true),
                         new Branding(
                                 "Statistics Lab",
@@ -572,11 +595,11 @@ class SettingsTest {
                 SettingsTree.Fields.empty(SourcePosition.of("x")), "", new SettingsReport.Collector());
         for (String path : Overrides.PATHS)
             assertThat(Overrides.variableOf(List.of(path.split("\\.")))).matches("CARREL_[A-Z_]+");
-        Written written = written();
-        Overrides.PATHS.forEach(path -> written.flag(path, "["));
-        assertThat(written.said())
-                .noneMatch(line -> line.contains("unknown key"))
-                .hasSizeGreaterThan(Overrides.PATHS.size() - 1);
+        // one by one: a report holds fewer findings than there are keys
+        for (String path : Overrides.PATHS)
+            assertThat(written().flag(path, "[").said())
+                    .noneMatch(line -> line.contains("unknown key"))
+                    .anyMatch(line -> line.startsWith("--" + path + ":"));
         assertThat(sectionReader.keys()).isEmpty();
     }
 

@@ -4,7 +4,6 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.BrowserContext;
-import com.microsoft.playwright.ConsoleMessage;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Response;
@@ -13,9 +12,11 @@ import com.microsoft.playwright.options.AriaRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.carrel.support.ConsoleErrors;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.TestInstance;
 class BrowserTest {
     private static final double SLOW = 60_000;
 
+    private final ConsoleErrors console = new ConsoleErrors();
     private DemoInBrowser demo;
     private RunningCarrel carrel;
 
@@ -37,6 +39,11 @@ class BrowserTest {
         carrel = demo.carrel;
     }
 
+    @AfterEach
+    void no_console_shows_an_error() {
+        console.assertNoOthers();
+    }
+
     @AfterAll
     void close() throws Exception {
         if (demo != null) demo.close();
@@ -44,9 +51,8 @@ class BrowserTest {
 
     @Test
     void old_faithful_from_sign_in_to_sign_out() {
-        try (BrowserContext context = demo.newVisitor()) {
+        try (BrowserContext context = console.watch(demo.newVisitor())) {
             Page page = context.newPage();
-            List<String> complaints = listen(page);
             Visit.signIn(page, carrel, "ada");
             page.getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName(Pattern.compile("Old Faithful")))
                     .first()
@@ -69,30 +75,31 @@ class BrowserTest {
             assertThat(chosen).hasText(bins);
             assertThat(page.url()).isEqualTo(address);
 
-            try (BrowserContext other = demo.newVisitor()) {
+            try (BrowserContext other = console.watch(demo.newVisitor())) {
                 Page stranger = other.newPage();
                 Visit.signIn(stranger, carrel, "ben");
                 Response answer = stranger.navigate(address);
                 assertThat(answer.status()).isEqualTo(404);
+                console.refused(404, answer.url());
                 assertThat(stranger.locator(".shiny-plot-output").count()).isZero();
             }
 
-            page.navigate(carrel.portal() + "/");
-            page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName(Pattern.compile("Sign out")))
+            Page portal = context.newPage();
+            portal.navigate(carrel.portal() + "/");
+            portal.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName(Pattern.compile("Sign out")))
                     .first()
                     .click();
-            page.waitForURL(Pattern.compile(".*/sign-in.*"));
-            page.navigate(address);
-            assertThat(page).hasURL(Pattern.compile(".*/sign-in.*"));
-            assertThat(complaints).isEmpty();
+            portal.waitForURL(Pattern.compile(".*/sign-in.*"));
+            page.waitForFunction("document.documentElement.dataset.carrelLink === 'signed-out'");
+            portal.navigate(address);
+            assertThat(portal).hasURL(Pattern.compile(".*/sign-in\\?next=.*"));
         }
     }
 
     @Test
     void a_user_sits_down_at_a_rented_machine_and_gives_it_back() {
-        try (BrowserContext context = demo.newVisitor()) {
+        try (BrowserContext context = console.watch(demo.newVisitor())) {
             Page page = context.newPage();
-            List<String> complaints = listen(page);
             Visit.signIn(page, carrel, "ada");
             page.getByLabel("Start: A machine of your own").click();
             // it may still boot: the page that says so goes on by itself
@@ -112,19 +119,16 @@ class BrowserTest {
             page.reload();
             assertThat(page.getByLabel("Start: A machine of your own")).isVisible();
             assertThat(page.getByLabel("Give it back: A machine of your own")).hasCount(0);
-            // the browser itself logs the status of the page that waits
-            assertThat(complaints).allMatch(it -> it.contains("status of 503"));
         }
     }
 
     @Test
     void two_type_in_one_shiny_app_until_its_owner_ends_that() throws Exception {
         TestApp.drop(carrel, "apps/together");
-        try (BrowserContext wide = demo.newVisitor();
-                BrowserContext phone = demo.newVisitor()) {
+        try (BrowserContext wide = console.watch(demo.newVisitor());
+                BrowserContext phone = console.watch(demo.newVisitor())) {
             Page ada = withOpenBar(wide.newPage(), 1280);
             Page ben = withOpenBar(phone.newPage(), 360);
-            List<String> complaints = listen(ada);
             Visit.signIn(ada, carrel, "ada");
             ada.navigate(carrel.portal() + "/app/together");
             assertThat(ada.locator("#said")).containsText("5 FALSE", containsWithin());
@@ -171,13 +175,12 @@ class BrowserTest {
             ada.fill("#name", "fatal");
             assertThat(ada.locator("carrel-bar #why")).containsText("boom", containsWithin());
             assertThat(keptInputs(ada)).contains("more").doesNotContain("fatal");
-            assertThat(complaints).isEmpty();
         }
     }
 
     @Test
     void a_page_that_was_signed_out_goes_on_when_its_user_signs_in_at_the_portal() {
-        try (BrowserContext context = demo.newVisitor()) {
+        try (BrowserContext context = console.watch(demo.newVisitor())) {
             Page portal = context.newPage();
             Visit.signIn(portal, carrel, "admin");
             Page app = withOpenBar(context.newPage(), 1280);
@@ -202,6 +205,8 @@ class BrowserTest {
             app.waitForFunction("!document.body.inert");
             assertThat(app.evaluate("document.querySelector('#say').value")).isEqualTo("not sent yet");
             assertThat(app.evaluate("fetch('/').then(({ status }) => status)")).isEqualTo(200);
+            String tick = app.locator("#tick").innerText();
+            assertThat(app.locator("#tick")).not().hasText(tick);
             assertThat(asked).isEmpty();
         }
     }
@@ -225,7 +230,7 @@ class BrowserTest {
 
     @Test
     void a_wrong_password_gets_a_message_and_no_session() {
-        try (BrowserContext context = demo.newVisitor()) {
+        try (BrowserContext context = console.watch(demo.newVisitor())) {
             Page page = context.newPage();
             page.navigate(carrel.portal() + "/sign-in");
             page.locator("input[name=user]").fill("ada");
@@ -238,10 +243,28 @@ class BrowserTest {
     }
 
     @Test
+    void a_token_is_made_after_a_wrong_password_and_another_tab_follows_the_sign_out() {
+        try (BrowserContext context = console.watch(demo.newVisitor())) {
+            Page home = context.newPage();
+            Visit.signIn(home, carrel, "ben");
+            Page account = context.newPage();
+            // one that has run out is refused as this one is
+            account.navigate(carrel.portal() + "/account#confirmed=over");
+            account.getByText("Make one for 30 days").press("Enter");
+            account.locator("#confirm-password").fill("not this");
+            account.keyboard().press("Enter");
+            assertThat(account.locator("dialog [role=alert]")).containsText("don't belong together");
+            account.keyboard().type(RunningCarrel.PASSWORD + "\n");
+            assertThat(account.locator("#token")).isVisible();
+            account.locator(".leave").press("Enter");
+            home.waitForURL(Pattern.compile(".*/sign-in\\?.*"));
+        }
+    }
+
+    @Test
     void hello_shows_who_counts_and_echoes_over_a_websocket() {
-        try (BrowserContext context = demo.newVisitor()) {
+        try (BrowserContext context = console.watch(demo.newVisitor())) {
             Page page = context.newPage();
-            List<String> complaints = listen(page);
             Visit.signIn(page, carrel, "ben");
             page.navigate(carrel.portal() + "/app/hello");
             assertThat(page.locator("#user")).hasText("ben", textWithin());
@@ -251,21 +274,7 @@ class BrowserTest {
             page.locator("#form button").click();
             assertThat(page.locator("#heard")).hasText("a desk of my own", textWithin());
             assertThat(page.locator("#tick")).hasText(Pattern.compile("[1-9]\\d*"), textWithin());
-            assertThat(complaints).isEmpty();
         }
-    }
-
-    /// Collects errors of the page's console. Files that an app itself lacks are the app's business: Debian's shiny
-    /// asks for one of its own scripts in vain, and no Shiny app has an icon.
-    private static List<String> listen(Page page) {
-        List<String> complaints = new ArrayList<>();
-        page.onConsoleMessage((ConsoleMessage message) -> {
-            boolean lacks =
-                    message.location().contains(".localhost:") && message.text().contains("404");
-            if (message.type().equals("error") && !lacks) complaints.add(message.text() + " at " + message.location());
-        });
-        page.onPageError(complaints::add);
-        return complaints;
     }
 
     private static LocatorAssertions.IsVisibleOptions visibleWithin() {

@@ -88,10 +88,11 @@ class CrashTest {
         }
     }
 
-    /// The demo's counter, asking for so little that fifty have room on two cores.
+    /// The demo's counter, with little memory. Its `cpu` stays the usual: that is also its weight beside the sessions
+    /// of other tests.
     private static void lightApp(RunningCarrel carrel) throws Exception {
         Path app = Files.createDirectory(carrel.apps().resolve("light"));
-        Files.writeString(app.resolve("carrel.yaml"), "cpu: 0.02\nmemory: 128 MiB\n");
+        Files.writeString(app.resolve("carrel.yaml"), "memory: 128 MiB\n");
         Files.copy(Path.of("demo/apps/counter/app.R"), app.resolve("app.R"));
         RunningCarrel.await("the app", () -> {
             try {
@@ -102,9 +103,11 @@ class CrashTest {
         });
     }
 
+    /// As many at once as the node starts at once: one's time in its queue would count against the wait for it.
     private List<JsonNode> startAll(RunningCarrel carrel) throws Exception {
         List<JsonNode> sessions = new ArrayList<>();
-        try (ExecutorService users = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (ExecutorService users =
+                Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors())) {
             List<Future<JsonNode>> asked = new ArrayList<>();
             for (int i = 0; i < SESSIONS; i++) {
                 String user = i % 2 == 0 ? "ada" : "ben";

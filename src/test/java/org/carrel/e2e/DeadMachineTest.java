@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.assertj.core.api.Assertions;
 import org.carrel.support.Chromium;
+import org.carrel.support.ConsoleErrors;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +37,8 @@ class DeadMachineTest {
             RunningCarrel.await(
                     "both nodes are up", () -> "up".equals(carrel.nodeStates().get("n2")));
             String old = startedAtSecond(carrel);
-            Page page = context.newPage();
+            ConsoleErrors console = new ConsoleErrors();
+            Page page = console.watch(context).newPage();
             page.navigate(carrel.portal() + "/");
             page.locator("input[name=user]").fill("ada");
             page.locator("input[name=password]").fill(RunningCarrel.PASSWORD);
@@ -52,6 +54,7 @@ class DeadMachineTest {
                     Pattern.compile("http://(?!" + old + ")[a-z2-7]{16}\\.localhost:.*"),
                     new Page.WaitForURLOptions().setTimeout(SLOW));
 
+            console.assertNoOthers();
             Assertions.assertThat(sessions(carrel)).hasSize(2);
             Assertions.assertThat(carrel.send("admin", "POST", "/api/v1/nodes/n2/forget", "")
                             .statusCode())

@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.carrel.support.Chromium;
+import org.carrel.support.ConsoleErrors;
 import org.carrel.support.Needs;
 import org.carrel.support.PemFiles;
 import org.junit.jupiter.api.AfterAll;
@@ -91,7 +92,8 @@ class EmbeddedAppTest {
         String portal = "https://" + host + ":" + carrel.port;
         try (Playwright playwright = Chromium.playwright();
                 BrowserContext browser = Chromium.withoutThirdPartyCookies(playwright, profile)) {
-            Page course = browser.newPage();
+            ConsoleErrors console = new ConsoleErrors();
+            Page course = console.watch(browser).newPage();
             course.setViewportSize(width, 700);
             course.navigate(site("courses") + "/?" + portal + "/app/counter");
             Frame frame = course.frames().getLast();
@@ -104,6 +106,7 @@ class EmbeddedAppTest {
             assertThat(frame.locator("carrel-bar")).not().hasAttribute("hidden", "");
             course.reload();
             count(course, 2);
+            console.assertNoOthers();
 
             Page stranger = browser.newPage();
             stranger.waitForConsoleMessage(

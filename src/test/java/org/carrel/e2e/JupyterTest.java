@@ -46,7 +46,7 @@ class JupyterTest {
     }
 
     /// Source: Jupyter messaging protocol 5.3, "execute_request".
-    private static String execute(String code) {
+    static String execute(String code) {
         return "{\"header\":{\"msg_id\":\"m1\",\"username\":\"ada\",\"session\":\"test\",\"msg_type\":\"execute_request\","
                 + "\"version\":\"5.3\",\"date\":\"2026-01-01T00:00:00Z\"},\"parent_header\":{},\"metadata\":{},\"channel\":\"shell\","
                 + "\"buffers\":[],\"content\":{\"code\":\"" + code + "\",\"silent\":false,\"store_history\":true,"

@@ -16,9 +16,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.regex.Pattern;
 import org.assertj.core.api.Assertions;
 import org.carrel.support.Chromium;
+import org.carrel.support.ConsoleErrors;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,6 +35,8 @@ class LimitsInBrowserTest {
     private static Browser browser;
     private static RunningCarrel carrel;
 
+    private final ConsoleErrors console = new ConsoleErrors();
+
     @BeforeAll
     static void open() throws Exception {
         playwright = Chromium.playwright();
@@ -41,6 +45,11 @@ class LimitsInBrowserTest {
         offer("desk", "title: Desk, sessions: 2");
         offer("lab", "title: Lab, choices: {size: {options: {small: , large: {title: With a GPU, gpus: 1}}}}");
         carrel.startAgain();
+    }
+
+    @AfterEach
+    void no_console_shows_an_error() {
+        console.assertNoOthers();
     }
 
     @AfterAll
@@ -58,6 +67,7 @@ class LimitsInBrowserTest {
         Page admin = signedIn(browser, carrel, "admin");
         admin.navigate(carrel.portal() + "/app/desk/second");
         assertThat(admin.locator("h1")).hasText("You have all you may have");
+        Assertions.assertThat(Chromium.barriers(admin.mainFrame())).isEmpty();
         admin.getByText("End it and start this").click();
         button(admin, "Stop it").click();
         awaitDesk(admin);
@@ -88,6 +98,7 @@ class LimitsInBrowserTest {
                 .click();
         Locator large = ben.getByLabel("With a GPU");
         assertThat(ben.getByText("you would be number 1 in line")).isVisible();
+        Assertions.assertThat(Chromium.barriers(ben.mainFrame())).isEmpty();
         large.check();
         button(ben, "Start").click();
         assertThat(ben.locator("h1")).hasText("You are next", new HasTextOptions().setTimeout(SLOW));
@@ -111,10 +122,10 @@ class LimitsInBrowserTest {
                 "{kind: web, command: [perl, serve.pl, \"{socket}\"], memory: 32M, " + settings + "}");
     }
 
-    private static Page signedIn(Browser browser, RunningCarrel carrel, String user) {
+    private Page signedIn(Browser browser, RunningCarrel carrel, String user) {
         BrowserContext context = browser.newContext(new Browser.NewContextOptions().setLocale("en"));
         context.setDefaultTimeout(SLOW);
-        Page page = context.newPage();
+        Page page = console.watch(context).newPage();
         Visit.signIn(page, carrel, user);
         return page;
     }

@@ -24,6 +24,7 @@ import org.carrel.trust.ClusterName;
 final class LocalCluster implements AutoCloseable {
     private final Path above;
     private final UnaryOperator<String> signIn;
+    private final String more;
     private final List<RunningCarrel> nodes = new ArrayList<>();
 
     /// @param network three numbers and a dot, of one test alone: another one may run beside it
@@ -33,7 +34,13 @@ final class LocalCluster implements AutoCloseable {
 
     /// @param signIn more settings of that section, for all nodes, by the first one's portal
     LocalCluster(String network, int count, UnaryOperator<String> signIn) throws Exception {
+        this(network, count, signIn, "");
+    }
+
+    /// @param more lines of the settings of all nodes; they may go on with `apps`, by two blanks
+    LocalCluster(String network, int count, UnaryOperator<String> signIn, String more) throws Exception {
         this.signIn = signIn;
+        this.more = more;
         above = Files.createTempDirectory(Path.of("/tmp"), "ck");
         // as /etc/carrel is: that there is a key anybody may see
         Files.setPosixFilePermissions(above, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -75,13 +82,14 @@ final class LocalCluster implements AutoCloseable {
                 apps:
                   hello: {kind: web, command: [%s, -Xmx64m, -cp, %s, org.carrel.hello.Hello, --socket, "{socket}"]}
                 """.formatted(
-                        number,
-                        above.resolve("key"),
-                        door.substring(0, door.indexOf(':')),
-                        door.substring(door.indexOf(':') + 1),
-                        peers,
-                        Path.of(System.getProperty("java.home"), "bin", "java"),
-                        hello));
+                                number,
+                                above.resolve("key"),
+                                door.substring(0, door.indexOf(':')),
+                                door.substring(door.indexOf(':') + 1),
+                                peers,
+                                Path.of(System.getProperty("java.home"), "bin", "java"),
+                                hello)
+                + more);
         if (!nodes.isEmpty()) {
             // so that a sign-in at one is one at the others: its cookie names the account's password
             Path users = node.state().resolve("users");

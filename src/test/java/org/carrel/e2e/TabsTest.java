@@ -13,6 +13,7 @@ import com.microsoft.playwright.options.WaitUntilState;
 import java.util.ArrayList;
 import java.util.List;
 import org.carrel.support.Chromium;
+import org.carrel.support.ConsoleErrors;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.AfterAll;
@@ -56,7 +57,8 @@ class TabsTest {
         String portal = "http://" + host + ":" + carrel.port;
         String first = carrel.start("ada", "hello", "first").get("id").asText();
         String second = carrel.start("ada", "hello", "second").get("id").asText();
-        try (BrowserContext context = browser.newContext()) {
+        ConsoleErrors console = new ConsoleErrors();
+        try (BrowserContext context = console.watch(browser.newContext())) {
             context.setDefaultTimeout(PATIENCE_MS);
             // a browser shows one tab of a window; here each would be the one, and the app's pages are busier then
             context.addInitScript(LOOKS_UNSEEN);
@@ -78,6 +80,7 @@ class TabsTest {
             end(second);
             for (Page page : ofSecond) page.waitForFunction(SAYS_IT_ENDED);
             for (Page page : portals) shows(page, 0);
+            console.assertNoOthers();
         }
     }
 

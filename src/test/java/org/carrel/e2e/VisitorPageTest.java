@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import org.carrel.support.Chromium;
+import org.carrel.support.ConsoleErrors;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.AfterAll;
@@ -38,6 +39,7 @@ class VisitorPageTest {
     private static final LocatorAssertions.HasTextOptions SLOW =
             new LocatorAssertions.HasTextOptions().setTimeout(60_000);
 
+    private final ConsoleErrors console = new ConsoleErrors();
     private RunningCarrel carrel;
     private HttpServer site;
     private Playwright playwright;
@@ -79,6 +81,7 @@ class VisitorPageTest {
     @AfterEach
     void shut() throws IOException {
         Files.deleteIfExists(gate());
+        console.assertNoOthers();
     }
 
     /// @return percent, 0 when the page doesn't know
@@ -99,16 +102,11 @@ class VisitorPageTest {
 
     @Test
     void the_block_fills_and_the_app_takes_its_place() throws IOException {
-        try (BrowserContext context = browser.newContext()) {
+        try (BrowserContext context = console.watch(browser.newContext())) {
             Page page = context.newPage();
             List<Integer> statuses = new CopyOnWriteArrayList<>();
             page.onResponse(answer -> {
                 if (answer.request().isNavigationRequest()) statuses.add(answer.status());
-            });
-            List<String> errors = new CopyOnWriteArrayList<>();
-            page.onPageError(errors::add);
-            page.onConsoleMessage(said -> {
-                if (said.type().equals("error")) errors.add(said.text());
             });
             page.navigate(carrel.portal() + "/app/desk");
             assertThat(page.locator("h1")).hasText("A desk for everybody", SLOW);
@@ -116,7 +114,6 @@ class VisitorPageTest {
             double filled = filled(page);
             page.waitForCondition(() -> filled(page) > filled);
             assertThat(Chromium.barriers(page.mainFrame())).isEmpty();
-            assertThat(errors).isEmpty();
             String address = page.url();
             letLoad();
             assertThat(page.locator("#desk")).hasText(DESK, SLOW);
@@ -128,7 +125,7 @@ class VisitorPageTest {
 
     @Test
     void within_another_sites_page_nothing_moves() throws IOException {
-        try (BrowserContext context = browser.newContext()) {
+        try (BrowserContext context = console.watch(browser.newContext())) {
             Page page = context.newPage();
             page.navigate(site() + "/");
             Locator below = page.locator("p");

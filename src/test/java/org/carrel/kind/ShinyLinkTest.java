@@ -74,6 +74,15 @@ class ShinyLinkTest {
     }
 
     @Test
+    void a_page_that_said_hello_leaves_no_timer_for_which_shiny_would_spin() throws Exception {
+        try (LinkedApp app = app();
+                LinkedPage page = app.page()) {
+            page.input("timer", "1");
+            assertThat(page.until("\"timer\":")).contains("FALSE");
+        }
+    }
+
+    @Test
     void binary_messages_cross_a_cut_both_ways() throws Exception {
         try (LinkedApp app = app();
                 LinkedPage page = app.page()) {
@@ -369,6 +378,15 @@ class ShinyLinkTest {
             assertThat(app.http("GET", "/favicon.ico", "", "")).contains("Location: .carrel/web/favicon.svg");
             String ofSliders = body.replaceFirst("(?s).*src=\"([^\"]*strftime[^\"]*)\".*", "/$1");
             assertThat(app.http("GET", ofSliders, "", "")).startsWith("HTTP/1.1 200");
+        }
+    }
+
+    @Test
+    void no_start_and_no_page_waits_for_R_to_compile_something_of_the_link() throws Exception {
+        try (LinkedApp app = app("TEST_COMPILER", "yes")) {
+            for (int page = 0; page < 2; page++)
+                assertThat(app.http("GET", "/", "", "")).contains("carrel-link.js");
+            assertThat(app.logText()).doesNotContain("OURS COMPILED");
         }
     }
 

@@ -21,7 +21,7 @@ class GuideCommandsTest {
     private static final Path CLI = Path.of("docs/guide/cli.md");
     /// `carrel`, the command, and what is written behind it
     private static final Pattern TYPED = Pattern.compile(
-            "(?m)(?:^|[ /`])carrel (?!carrel )((?:import |service (?=[iu])|pool |user )?[a-z][a-z-]*)(?:(?<!,) [^\\s`;#>&]+)*");
+            "(?m)(?:^|[ /`])carrel (?!carrel )((?:import |service (?=[iu])|pool |published (?=[a-z])|user )?[a-z][a-z-]*)(?:(?<!,) [^\\s`;#>&]+)*");
     private static final Pattern OPTION = Pattern.compile("(?<![\\w-])--[a-z][a-z-]+");
     private static final Pattern LISTED = Pattern.compile("(?m)^  ([a-z-]+) {2,}");
     private static final Set<String> OF_THE_SCRIPT = Set.of("build", "test", "dist");

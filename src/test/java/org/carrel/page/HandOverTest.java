@@ -248,7 +248,7 @@ class HandOverTest {
                 session.since(),
                 new SessionState.Ended(idle, session.since())));
         Answer.Whole page = ada.visit("http://" + old + ".localhost:8080/");
-        assertThat(page.status()).isEqualTo(410);
+        assertThat(page.status()).isEqualTo(200);
         assertThat(text(page)).contains("nobody has used it for 2 h", "\"startUrl\":\"/app/faithful\"");
         Visitor ben = house.visitor();
         ben.signIn("ben");
@@ -287,7 +287,7 @@ class HandOverTest {
         ada.visit("http://" + origin + "/");
         house.agent.end(session.id(), new End.Exited(137, List.of("Killed")));
         Answer.Whole answer = ada.send(at("/").navigation());
-        assertThat(answer.status()).isEqualTo(410);
+        assertThat(answer.status()).isEqualTo(200);
         assertThat(text(answer))
                 .contains("the program was killed (status 137), most likely because it took more memory than it may")
                 .contains("Killed")
@@ -323,7 +323,7 @@ class HandOverTest {
         Hindrance gone = new Verdict.Gone(new End.Exited(1, List.of("a line of the log")));
         Answer.Whole others =
                 (Answer.Whole) house.pages.instead(at("/").as("ben").navigation(), place, gone);
-        assertThat(others.status()).isEqualTo(410);
+        assertThat(others.status()).isEqualTo(200);
         assertThat(text(others)).doesNotContain("a line of the log").doesNotContain("Old Faithful");
         Answer.Whole owners =
                 (Answer.Whole) house.pages.instead(at("/").as("ada").navigation(), place, gone);

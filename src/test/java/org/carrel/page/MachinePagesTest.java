@@ -68,7 +68,7 @@ class MachinePagesTest {
         Visitor ben = house.visitor();
         ben.signIn("ben");
         Answer.Whole waits = click(ben, "/app/desk");
-        assertThat(waits.status()).isEqualTo(503);
+        assertThat(waits.status()).isEqualTo(200);
         assertThat(header(waits, "Retry-After")).isEqualTo("5");
         assertThat(text(waits))
                 .contains("\"position\":1", "all machines are in use")

@@ -53,6 +53,7 @@ import org.carrel.support.FakeAgent;
 import org.carrel.support.FakeNode;
 import org.carrel.support.FakeNotices;
 import org.carrel.support.FakePools;
+import org.carrel.support.FakePublishing;
 import org.carrel.support.RegisteredUsers;
 import org.carrel.support.TestClock;
 import org.carrel.support.TestRequest;
@@ -137,6 +138,7 @@ final class PageHouse implements AutoCloseable {
                 agent,
                 new History(agent, _ -> historian),
                 agent,
+                new FakePublishing(),
                 auth,
                 registered.users,
                 auth.signInAt(List.of(provider), clock),

@@ -55,7 +55,7 @@ class SessionBarPagesTest {
         Destination.InSession place = new Destination.InSession(new SessionId("a".repeat(16)), "", true);
         Answer.Whole page =
                 (Answer.Whole) house.pages.instead(at("GET", "/").as("ada").navigation(), place, new Verdict.Booting());
-        assertThat(page.status()).isEqualTo(503);
+        assertThat(page.status()).isEqualTo(200);
         assertThat(header(page, "Retry-After")).isEqualTo("5");
         assertThat(text(page)).contains("\"kind\":\"booting\"", "\"nextUrl\":\"\"", "\"retryAfterSeconds\":5");
         Answer.Whole script =

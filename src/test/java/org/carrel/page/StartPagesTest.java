@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -21,9 +22,11 @@ import org.carrel.domain.app.Choices;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.PlacementStage;
+import org.carrel.domain.publish.LogReaders;
 import org.carrel.domain.route.Destination;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.user.UserId;
 import org.carrel.http.Answer;
 import org.carrel.http.Feed;
 import org.carrel.port.Admission.Verdict;
@@ -102,7 +105,7 @@ class StartPagesTest {
     void a_session_on_a_silent_machine_is_begun_anew_elsewhere_by_one_click() {
         Session old = onSilentMachine("ada", Duration.ofSeconds(10));
         Answer.Whole choice = ada.send(TestRequest.get("/app/faithful?x=1").navigation());
-        assertThat(choice.status()).isEqualTo(503);
+        assertThat(choice.status()).isEqualTo(200);
         assertThat(text(choice))
                 .contains("\"node\":\"n2\"")
                 .contains("\"elsewhereUrl\":\"/app/faithful?carrel-elsewhere=1\\u0026x=1\"")
@@ -122,10 +125,10 @@ class StartPagesTest {
         onSilentMachine("ada", Duration.ofMinutes(3));
         assertThat(ada.send(TestRequest.get("/app/faithful").navigation("cross-site"))
                         .status())
-                .isEqualTo(503);
+                .isEqualTo(200);
         assertThat(ada.send(TestRequest.get("/app/faithful?carrel-elsewhere=1").navigation("cross-site"))
                         .status())
-                .isEqualTo(503);
+                .isEqualTo(200);
         assertThat(sessions()).hasSize(1);
         assertThat(ada.send(TestRequest.get("/app/faithful").navigation()).status())
                 .isEqualTo(302);
@@ -376,7 +379,7 @@ class StartPagesTest {
         for (String name : List.of("a", "b", "c"))
             ada.send(TestRequest.get("/app/faithful/" + name).navigation());
         Answer.Whole answer = ada.send(TestRequest.get("/app/faithful").navigation());
-        assertThat(answer.status()).isEqualTo(503);
+        assertThat(answer.status()).isEqualTo(200);
         assertThat(header(answer, "Retry-After")).isEqualTo("30");
         assertThat(text(answer)).contains("all 3 places are taken");
     }
@@ -389,7 +392,7 @@ class StartPagesTest {
         String place = header(first, "Location");
         assertThat(place).startsWith("/app/faithful?carrel-ticket=");
         Answer.Whole line = ada.send(TestRequest.get(place).navigation());
-        assertThat(line.status()).isEqualTo(503);
+        assertThat(line.status()).isEqualTo(200);
         String ticket = place.substring(place.indexOf('=') + 1);
         assertThat(text(line))
                 .contains("\"kind\":\"in-line\"")
@@ -456,11 +459,23 @@ class StartPagesTest {
         ada.send(TestRequest.get("/app/faithful").navigation());
         house.agent.end(only().id(), new End.Failed("it ended with status 1", List.of("Error in <library(x)>")));
         Answer.Whole answer = ada.visit("/wait/" + only().id());
-        assertThat(answer.status()).isEqualTo(410);
+        assertThat(answer.status()).isEqualTo(200);
         assertThat(text(answer))
                 .contains("it ended with status 1")
                 .contains("Error in \\u003clibrary(x)\\u003e")
                 .doesNotContain("<library");
+    }
+
+    @Test
+    void the_last_lines_of_a_published_app_are_shown_to_its_owners_alone() {
+        ada.send(TestRequest.get("/app/faithful").navigation());
+        house.agent.end(only().id(), new End.Failed("it ended with status 1", List.of("KEY=sesame")));
+        house.agent.published.put(only().app(), new LogReaders(Set.of(new UserId("ben"))));
+        assertThat(text(ada.visit("/wait/" + only().id())))
+                .contains("\"appOwners\":[\"ben\"]")
+                .doesNotContain("sesame");
+        house.agent.published.put(only().app(), new LogReaders(Set.of(new UserId("ada"))));
+        assertThat(text(ada.visit("/wait/" + only().id()))).contains("sesame");
     }
 
     @Test

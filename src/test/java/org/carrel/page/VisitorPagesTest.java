@@ -179,7 +179,14 @@ class VisitorPagesTest {
         house.visitor().visit("/app/show");
         Visitor third = house.visitor();
         Answer.Whole waits = third.visit("/app/show");
-        assertThat(waits.status()).isEqualTo(503);
+        assertThat(waits.status()).isEqualTo(200);
+        TestRequest script = TestRequest.get("/app/show?carrel-enter")
+                .with("Accept", "text/html")
+                .with("Sec-Fetch-Site", "same-origin")
+                .with("Sec-Fetch-Dest", "empty");
+        assertThat(third.send(script).status()).isEqualTo(503);
+        assertThat(third.send(script.with(ExpectedRefusals.EXPECTS, "503")).status())
+                .isEqualTo(200);
         assertThat(header(waits, "Retry-After")).isEqualTo("2");
         assertThat(text(waits))
                 .contains("You are number 1 in line")

@@ -128,6 +128,9 @@ class RolesTest {
                         // tells it names and groups, no passwords
                         NodeCalls.USERS,
                         NodeCalls.COURSES,
+                        NodeCalls.PUBLISHED_CHANGES,
+                        NodeCalls.PUBLISHED_PIECE,
+                        NodeCalls.PUBLISHED_HOLD,
                         NodeCalls.HOME_BOOK,
                         NodeCalls.HOME_OPEN,
                         NodeCalls.HOME_PIECE,

@@ -28,6 +28,7 @@ import org.carrel.domain.app.Service;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.Metadata;
+import org.carrel.domain.publish.PublishingRules;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.session.HistoryQuery;
@@ -38,6 +39,7 @@ import org.carrel.domain.usage.Prices;
 import org.carrel.domain.usage.Sums;
 import org.carrel.domain.usage.Tally;
 import org.carrel.domain.usage.Use;
+import org.carrel.domain.user.ClientKey;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
@@ -56,6 +58,7 @@ import org.carrel.port.Identities;
 import org.carrel.port.Invites;
 import org.carrel.port.Members;
 import org.carrel.port.Node;
+import org.carrel.port.PublishRefusal;
 import org.carrel.port.Replicas;
 import org.carrel.port.ServiceLauncher;
 import org.carrel.port.Troubles;
@@ -66,6 +69,7 @@ import org.carrel.support.FakeAgent;
 import org.carrel.support.FakeNode;
 import org.carrel.support.FakeNotices;
 import org.carrel.support.FakePools;
+import org.carrel.support.FakePublishing;
 import org.carrel.support.RegisteredUsers;
 import org.carrel.support.SampleUsage;
 import org.carrel.support.TestRequest;
@@ -106,6 +110,7 @@ public final class ApiHouse implements TokenDesk, Passwords, ConfirmationDesk, C
     volatile Set<String> invitedFor = Set.of();
     volatile Invites.Invited invited = new Invites.Invited.Impossible("no cluster");
 
+    final FakePublishing published = new FakePublishing();
     final CourseHouse courses = new CourseHouse(agent);
 
     public ApiHouse() {
@@ -157,6 +162,7 @@ public final class ApiHouse implements TokenDesk, Passwords, ConfirmationDesk, C
                 () -> troubles,
                 notices,
                 courses.courses,
+                published,
                 new PortalAddress("https", "r.lab.example"),
                 "0.1.0-test"));
     }
@@ -287,6 +293,16 @@ public final class ApiHouse implements TokenDesk, Passwords, ConfirmationDesk, C
         TokenAnswer made = make(user, scopes, life);
         bearers.put(digest, bearers.remove(made.token()));
         return Optional.of(new TokenAnswer("", made.expires(), made.scopes()));
+    }
+
+    @Override
+    public Optional<TokenAnswer> takeSigned(UserId user, String digest, ClientKey key) {
+        return take(user, Set.of(Scope.PUBLISH), Duration.ofDays(365), digest);
+    }
+
+    @Override
+    public void requirePublisher(Principal who) throws PublishRefusal {
+        if (!PublishingRules.USUAL.mayPublish(who)) throw new PublishRefusal(403, "may not publish here");
     }
 
     @Override

@@ -148,9 +148,7 @@ class EventsTest {
                 new ApiCall(TestRequest.get(ApiWords.EVENTS).by(ADA, Proof.COOKIE), Optional.of(ADA), Map.of());
         house.present = new Identity.Known(ADA, Proof.COOKIE, Standing.LASTING);
         Answer answer = eventStreams.open(
-                apiCall,
-                asker -> new ChangeFeed(
-                        house.agent.follow(), EventsTest::counted, key -> new Event("gone", key), view -> false));
+                apiCall, asker -> new ChangeFeed(house.agent.follow(), EventsTest::counted, view -> false));
         try (Feed<Event> events = ((Answer.Events) answer).feed()) {
             assertThat(events.next(SOON)).isPresent();
             nanos.addAndGet(EventStreams.RECHECK.toNanos());
@@ -174,8 +172,8 @@ class EventsTest {
         assertThat(house.agent.readers()).isZero();
     }
 
-    private static Map<String, Event> counted(View view) {
-        return Map.of("v", new Event("v", Long.toString(view.version())));
+    private static List<Event> counted(View view) {
+        return List.of(new Event("v", Long.toString(view.version())));
     }
 
     private Feed<Event> follow(String target, String user, String... groups) throws Exception {

@@ -16,6 +16,7 @@ import java.util.Set;
 import org.carrel.api.ApiWords;
 import org.carrel.api.CourseRequest;
 import org.carrel.api.Json;
+import org.carrel.api.SignedTokenRequest;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.MachineApp;
@@ -33,6 +34,8 @@ import org.carrel.port.Invites;
 import org.carrel.port.Members;
 import org.carrel.support.CourseHouse;
 import org.carrel.support.FakeAgent;
+import org.carrel.support.FakePublishing;
+import org.carrel.support.SigningClient;
 import org.carrel.support.TestRequest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -176,6 +179,11 @@ class OpenApiTest {
 
     private TestRequest requestFor(Route route) {
         TestRequest request = TestRequest.of(route.method(), pathOf(route)).with(ApiWords.CSRF_HEADER, ApiHouse.CSRF);
+        if (route.id().equals("confirmClient"))
+            return request.as("root", "admin")
+                    .with(ApiWords.CONFIRMATION_HEADER, ApiHouse.CONFIRMED)
+                    .json(Json.text(new SignedTokenRequest(
+                            "c".repeat(43), SigningClient.ONE.key().text())));
         if (route.access() == Route.Access.PASSWORD) {
             boolean own = route.id().equals("changePassword");
             return (own ? request.json(NEW_PASSWORD) : request).with("Authorization", password());
@@ -183,6 +191,9 @@ class OpenApiTest {
         request = request.as("root", "admin");
         if (route.access() == Route.Access.ADMIN_PASSWORD)
             return request.by(request.principal().orElseThrow(), Proof.LOCAL).json(ofUsers(route));
+        if (route.access() == Route.Access.PUBLISH)
+            return request.with(ApiWords.CONFIRMATION_HEADER, ApiHouse.CONFIRMED)
+                    .json(route.id().equals("trustPublished") ? "{\"trusted\":true}" : "{}");
         if (route.id().equals("confirm")) return request.json("{\"password\":\"pw-root\"}");
         if (route.id().equals("announce")) return request.json("{\"text\":\"Closed on Monday\"}");
         if (Set.of("planCourse", "changeCourse").contains(route.id()))
@@ -218,6 +229,8 @@ class OpenApiTest {
                 .replace("{user}", "ada")
                 .replace("{group}", "stats")
                 .replace("{app}", route.path().text().startsWith(ApiWords.SERVICES) ? "site" : "faithful");
+        if (path.startsWith(ApiWords.PUBLISHED))
+            return path.replace("faithful", FakePublishing.GUID).replace("{id}", FakePublishing.DEPLOYMENT);
         if (path.startsWith(ApiWords.MACHINES)) return path.replace("faithful", "desk");
         if (path.startsWith(ApiWords.TICKETS)) return path.replace("{ticket}", "t-1");
         if (path.startsWith(ApiWords.APPS)) return path.replace("{id}", "faithful");

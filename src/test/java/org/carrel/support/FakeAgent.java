@@ -26,6 +26,7 @@ import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.node.Metadata;
+import org.carrel.domain.publish.LogReaders;
 import org.carrel.domain.quota.Allowance;
 import org.carrel.domain.quota.GroupRules;
 import org.carrel.domain.quota.Limit;
@@ -398,6 +399,14 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
     @Override
     public synchronized List<Entry> entries() {
         return List.copyOf(entries);
+    }
+
+    /// apps that count as published
+    public final Map<AppId, LogReaders> published = new java.util.concurrent.ConcurrentHashMap<>();
+
+    @Override
+    public Optional<LogReaders> logReaders(Session session) {
+        return Optional.ofNullable(published.get(session.app()));
     }
 
     public final Map<AppId, Logo> logos = new java.util.concurrent.ConcurrentHashMap<>();

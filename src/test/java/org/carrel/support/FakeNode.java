@@ -27,6 +27,7 @@ import org.carrel.port.FileUsers;
 import org.carrel.port.HomeDesk;
 import org.carrel.port.Node;
 import org.carrel.port.Pools;
+import org.carrel.port.PublishDesk;
 import org.carrel.port.ReplicaDesk;
 import org.carrel.port.ServiceStatus;
 import org.carrel.port.SharingAnswer;
@@ -125,6 +126,11 @@ public class FakeNode implements Node {
 
     @Override
     public BackupDesk backup() throws IOException {
+        throw silent();
+    }
+
+    @Override
+    public PublishDesk publishing() throws IOException {
         throw silent();
     }
 

@@ -37,7 +37,9 @@ public final class MachineAccount implements AutoCloseable {
     }
 
     private static void run(String input, String... command) throws Exception {
-        Process run = new ProcessBuilder(command).redirectErrorStream(true).start();
+        Process run = new ProcessBuilder(AccountFiles.changedBy(command))
+                .redirectErrorStream(true)
+                .start();
         try (Writer in = run.outputWriter(StandardCharsets.UTF_8)) {
             in.write(input);
         }

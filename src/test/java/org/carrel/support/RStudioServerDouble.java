@@ -269,13 +269,13 @@ public final class RStudioServerDouble implements AutoCloseable {
     /// @param above a directory that everybody may pass
     public static void makeAccount(String name, Path above) throws Exception {
         removeAccount(name);
-        command(
+        command(AccountFiles.changedBy(
                 "useradd",
                 "--no-user-group",
                 "--create-home",
                 "--home-dir",
                 above.resolve(name).toString(),
-                name);
+                name));
     }
 
     /// The account's own, in this order.
@@ -285,7 +285,7 @@ public final class RStudioServerDouble implements AutoCloseable {
 
     public static void removeAccount(String name) throws Exception {
         for (long pid : sessions(name)) ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
-        command("userdel", "--force", name);
+        command(AccountFiles.changedBy("userdel", "--force", name));
     }
 
     /// A web app of this account; `rserver` leads nobody to one of somebody else. It says the path it is asked for, and

@@ -35,11 +35,15 @@ class BundlesTest {
     private static final Pattern BAR = Pattern.compile("\\b(?:t|button)\\(\"([a-z-]+)\"");
     private static final Pattern SCRIPT = Pattern.compile("src=\"/web/([^\"]+\\.js)\"");
     private static final Pattern IMPORT = Pattern.compile("(?:from |import |import\\()\"\\./([^\"]+)\"");
+    private static final Pattern WORDS = Pattern.compile("data-words=\"([^\"]+)\"");
     private static final Pattern PLACE = Pattern.compile("\\{\\w+}");
     private static final Set<String> PLURALS = Set.of("zero", "one", "two", "few", "many", "other");
 
     /// end of the name of the file with the words that only administrators' pages load
     private static final String ADMIN = ".admin";
+
+    /// of the one for the pages of published apps
+    private static final String PUBLISH = ".publish";
 
     /// and of the one with what the server says
     private static final String SAID = ".said";
@@ -52,7 +56,8 @@ class BundlesTest {
                 .map(name -> name.replaceAll("^messages/|\\.json$", ""))
                 .filter(name -> !name.equals("languages"))
                 .collect(Collectors.toSet());
-        assertThat(read("languages").keySet().stream().flatMap(it -> Stream.of(it, it + ADMIN, it + SAID)))
+        assertThat(read("languages").keySet().stream()
+                        .flatMap(it -> Stream.of(it, it + ADMIN, it + PUBLISH, it + SAID)))
                 .containsExactlyInAnyOrderElementsOf(files);
     }
 
@@ -60,10 +65,9 @@ class BundlesTest {
     @Test
     void every_section_stands_in_one_file() {
         for (String language : read("languages").keySet())
-            assertThat(sections(read(language)))
+            assertThat(Stream.of("", ADMIN, PUBLISH, SAID).flatMap(part -> sections(read(language + part)).stream()))
                     .as(language)
-                    .doesNotContainAnyElementsOf(sections(read(language + ADMIN)))
-                    .doesNotContainAnyElementsOf(sections(read(language + SAID)));
+                    .doesNotHaveDuplicates();
     }
 
     /// Their words would show as keys.
@@ -71,15 +75,18 @@ class BundlesTest {
     void pages_use_the_words_that_they_load() {
         for (String page : WebFiles.named(".html")) {
             String html = WebFiles.read(page);
-            if (html.contains("data-words=\"admin\"")) continue;
+            List<String> named = List.of(String.join(" ", found(WORDS, html)).split(" "));
+            Set<String> lacking = new TreeSet<>();
+            for (String part : List.of(ADMIN, PUBLISH))
+                if (!named.contains(part.substring(1))) lacking.addAll(sections(read("en" + part)));
             Set<String> loaded = new TreeSet<>();
             found(SCRIPT, html).forEach(script -> load(script, loaded));
             for (String script : loaded) {
                 Set<String> keys = new TreeSet<>(found(LITERAL, WebFiles.read(script)));
                 keys.addAll(found(PATTERN, WebFiles.read(script)));
                 assertThat(keys.stream().map(BundlesTest::section))
-                        .as("%s loads %s, but not the words for administrators", page, script)
-                        .doesNotContainAnyElementsOf(sections(read("en" + ADMIN)));
+                        .as("%s loads %s, but not its words", page, script)
+                        .noneMatch(lacking::contains);
             }
         }
     }
@@ -231,6 +238,7 @@ class BundlesTest {
     private static Map<String, String> bundle(String language) {
         Map<String, String> words = new TreeMap<>(read(language));
         words.putAll(read(language + ADMIN));
+        words.putAll(read(language + PUBLISH));
         words.putAll(read(language + SAID));
         return words;
     }

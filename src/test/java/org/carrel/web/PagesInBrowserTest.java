@@ -25,7 +25,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -40,6 +39,7 @@ import org.carrel.domain.quota.QuotaExceeded;
 import org.carrel.domain.session.End;
 import org.carrel.domain.user.UserId;
 import org.carrel.support.Chromium;
+import org.carrel.support.ConsoleErrors;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.AfterAll;
@@ -81,6 +81,7 @@ class PagesInBrowserTest {
             "/consent",
             "/join",
             "/join-by-asking",
+            "/onward",
             "/sign-out");
     private static final String WAITING = "/api/v1/sessions/slowslowslowslow/events";
     private static final String SESSION = "/s/" + "a".repeat(16) + "/";
@@ -90,7 +91,7 @@ class PagesInBrowserTest {
     private PortalStandIn portal;
     private BrowserContext context;
     private Page page;
-    private final List<String> complaints = new CopyOnWriteArrayList<>();
+    private final ConsoleErrors console = new ConsoleErrors();
 
     @BeforeAll
     void openBrowser() {
@@ -108,18 +109,11 @@ class PagesInBrowserTest {
         portal = new PortalStandIn(0);
         context = browser.newContext(
                 new Browser.NewContextOptions().setViewportSize(1280, 800).setLocale("en-GB"));
-        page = context.newPage();
-        complaints.clear();
-        page.onPageError(complaints::add);
-        page.onConsoleMessage(it -> {
-            // a page that comes with status 410 or 503 is logged by the browser itself
-            if (it.type().equals("error") && !it.text().startsWith("Failed to load resource"))
-                complaints.add(it.text());
-        });
+        page = console.watch(context).newPage();
         context.onRequestFailed(it -> {
             // home fetches these last, and a test may have left it by then
             boolean late = it.url().contains("said.js") || it.url().endsWith("/sentences.js");
-            if (it.url().contains("/web/") && !late) complaints.add("not loaded: " + it.url());
+            if (it.url().contains("/web/") && !late) console.add("not loaded: " + it.url());
         });
     }
 
@@ -127,7 +121,7 @@ class PagesInBrowserTest {
     void closePage() {
         context.close();
         portal.close();
-        assertThat(complaints).as("console").isEmpty();
+        console.assertNoOthers();
     }
 
     @Test
@@ -490,13 +484,82 @@ class PagesInBrowserTest {
         page.keyboard().press("Enter");
         page.locator("[data-act=share]").press("Enter");
         assertNoBarriersInBar("dialog");
+        tabTo(page.locator("dialog form button"));
+        page.keyboard().press("Enter");
+        assertNoBarriersInBar(".made input:focus");
         page.keyboard().press("Escape");
+        String asks =
+                "\"sharing\":{\"participants\":[],\"links\":[],\"asking\":[{\"user\":\"ben\",\"role\":\"view\"}]},";
+        tell(portal, portal.besideState.replaceFirst("\\{", "{" + asks));
+        assertNoBarriersInBar("[data-act=let-in]");
+        tabTo(page.locator("[data-act=let-in]"));
+        page.keyboard().press("Enter");
+        await(() -> portal.unsafeCalls.contains("POST " + SESSION + ".carrel/answer bar"));
         String link = "detail => document.dispatchEvent(new CustomEvent('carrel:link', { detail }))";
         page.evaluate(link, Map.of("state", "gone", "reason", "error: boom"));
         assertNoBarriersInBar("[data-act=copy]");
         tell(portal, portal.samples.beside("ended", null).replaceFirst("stopped because[^\"]*", "stopped by ada"));
         assertNoBarriersInBar("[data-act=again]");
         assertThat(page.locator("#why")).hasText("Stopped by you.");
+    }
+
+    @Test
+    void the_bars_card_for_who_was_sent_away_breaks_no_rule_of_accessibility() throws IOException {
+        page.addInitScript(BAR_HEARD);
+        page.navigate(portal.url(SESSION));
+        await(() -> portal.listeners(SESSION + ".carrel/events") > 0);
+        tell(portal, portal.samples.beside("left", null).replaceFirst("\\{", "{\"owner\":\"ben\","));
+        assertNoBarriersInBar(".veil");
+        assertThat(page.locator(".card")).isFocused();
+        page.keyboard().press("Tab");
+        assertThat(page.locator("[data-act=portal]")).isFocused();
+    }
+
+    @Test
+    void the_keyboard_alone_adds_a_user_changes_groups_and_makes_links_in_dialogs_without_barriers()
+            throws IOException {
+        open("/people");
+        Locator add = button("Add a user");
+        openDialog(add);
+        page.keyboard().type("cyd\n");
+        assertThat(page.locator("#confirm-password")).isFocused();
+        page.keyboard().type("reading\n");
+        assertThat(button("Copy")).isFocused();
+        assertNoBarriers();
+        closeDialog(add);
+
+        openDialog(button("Groups…: ben"));
+        assertThat(page.locator("#groups")).isFocused();
+        page.keyboard().type("staff,\n");
+        await(() -> portal.unsafeCalls.contains("POST /api/v1/users/ben/groups sample-token"));
+
+        Locator invite = button("Invite a class");
+        openDialog(invite);
+        page.keyboard().type("stats\n");
+        assertThat(button("Copy")).isFocused();
+        closeDialog(invite);
+        openDialog(button("Take a class list"));
+    }
+
+    /// Those that no other test opens.
+    @Test
+    void dialogs_open_and_close_by_keyboard_and_have_no_barriers() throws IOException {
+        open("/");
+        tryDialog(button("One more…: Old Faithful"));
+        open("/admin");
+        tryDialog(button("Tell all users"));
+        tryDialog(button("Log: "));
+        tryDialog(button("Stop: ").last());
+        open("/pools");
+        tryDialog(button("Resize…"));
+        tryDialog(page.locator(".slot"));
+        for (Map<String, Object> proof : List.<Map<String, Object>>of(
+                Map.of("password", "none"), Map.of("password", "elsewhere", "again", "/sign-in/uni?anew&next="))) {
+            portal.proof = proof;
+            open("/account");
+            tryDialog(page.locator("[aria-labelledby=tokens-title] button.plain"));
+        }
+        assertThat(portal.unsafeCalls).isEmpty();
     }
 
     @Test
@@ -651,6 +714,19 @@ class PagesInBrowserTest {
     }
 
     @Test
+    void a_client_may_publish_when_its_user_has_read_what_that_means_and_said_again_who_they_are() {
+        open("/account?client=" + "x".repeat(43) + "&key=MIIB");
+        assertThat(page.locator("section[aria-labelledby=asked-title]"))
+                .containsText("change or delete all that you own");
+        page.getByText("Yes, it is mine").click();
+        page.locator("#confirm-password").fill("reading");
+        page.keyboard().press("Enter");
+        assertThat(page.getByText("Go back to the program")).isVisible();
+        assertThat(portal.unsafeCalls)
+                .containsExactly("POST /api/v1/confirmation sample-token", "POST /api/v1/signed-tokens sample-token");
+    }
+
+    @Test
     void what_may_be_had_is_shown_to_its_user_and_who_is_limited_to_the_administrator() {
         open("/");
         assertThat(page.locator(".quota")).hasText("2 of 2 sessions · 9:30 h of 20:00 h this week");
@@ -670,6 +746,7 @@ class PagesInBrowserTest {
     @Test
     void where_streams_can_not_be_joined_each_comes_alone_for_a_while() {
         portal.joins = false;
+        console.refused(404, portal.url("/.carrel/events?of=%2Fapi%2Fv1%2Fevents&of=" + WAITING.replace("/", "%2F")));
         page.clock().install();
         page.navigate(portal.url("/"));
         await(() -> portal.listeners("/api/v1/events") == 1);
@@ -864,13 +941,18 @@ class PagesInBrowserTest {
         LocalDate today = LocalDate.now(portal.samples.zone);
         try (BrowserContext far =
                 browser.newContext(new Browser.NewContextOptions().setTimezoneId("Pacific/Pago_Pago"))) {
-            Page there = far.newPage();
+            Page there = console.watch(far).newPage();
             Request asked = there.waitForRequest(
                     request -> request.url().contains("/api/v1/usage?"), () -> there.navigate(portal.url("/usage")));
             assertThat(asked.url()).contains("to=" + today);
             String day = DateTimeFormatter.ofPattern("MMM d", Locale.ENGLISH).format(today);
             assertThat(there.locator(".bars title").last()).containsText(day + ":");
             assertThat(there.locator(".ends span").last()).hasText(day);
+            for (String path : List.of("/usage", "/history", "/audit")) {
+                there.navigate(portal.url(path));
+                assertThat(there.getByText("Days begin at midnight in the time zone Pacific/Kiritimati."))
+                        .isVisible();
+            }
         }
     }
 
@@ -885,6 +967,36 @@ class PagesInBrowserTest {
         portal.samples.troubles = List.of();
         open("/admin");
         assertThat(page.locator(".attention")).isHidden();
+    }
+
+    private Locator button(String name) {
+        return page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName(name));
+    }
+
+    private void tabTo(Locator control) {
+        control.waitFor();
+        await(() -> {
+            page.keyboard().press("Tab");
+            return (boolean) control.evaluate("it => it.getRootNode().activeElement === it");
+        });
+    }
+
+    private void openDialog(Locator opener) throws IOException {
+        tabTo(opener);
+        page.keyboard().press("Enter");
+        assertThat(page.locator("dialog:focus-within")).isVisible();
+        assertNoBarriers();
+    }
+
+    private void closeDialog(Locator opener) {
+        page.keyboard().press("Escape");
+        assertThat(page.locator("dialog")).hasCount(0);
+        assertThat(opener).isFocused();
+    }
+
+    private void tryDialog(Locator opener) throws IOException {
+        openDialog(opener.first());
+        closeDialog(opener.first());
     }
 
     private void assertNoBarriers() throws IOException {
@@ -902,6 +1014,7 @@ class PagesInBrowserTest {
     }
 
     private void open(String path) {
+        if (path.equals("/sign-in/uni/callback")) console.refused(403, portal.url(path));
         page.navigate(portal.url(path));
         page.waitForSelector("main > *");
         if (path.equals("/")) page.waitForSelector(".session-acts");

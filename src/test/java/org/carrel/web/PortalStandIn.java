@@ -39,6 +39,10 @@ final class PortalStandIn implements AutoCloseable {
             + " 'none'";
 
     private static final String SLOW = "slowslowslowslow";
+    private static final String LINK =
+            "{\"link\":\"https://r.lab.example/invitation?code=1\",\"expires\":\"2030-01-01T00:00:00Z\"}";
+    private static final String SHARED =
+            "{\"url\":\"https://r.lab.example/join?code=1\",\"until\":\"2030-01-01T00:00:00Z\"}";
     private final HttpServer server;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Map<String, List<BlockingQueue<String>>> streams = new java.util.concurrent.ConcurrentHashMap<>();
@@ -50,6 +54,8 @@ final class PortalStandIn implements AutoCloseable {
     volatile String besideState = "";
     /// as the settings have it
     volatile Map<String, Object> house = Map.of("logo", false, "contact", "");
+    /// how the reader can say again who they are
+    volatile Map<String, Object> proof = Map.of("password", "here");
     /// nobody is known any more
     volatile boolean signedOut;
     /// first parts of paths below `/api/v1/`, as they were answered
@@ -84,6 +90,7 @@ final class PortalStandIn implements AutoCloseable {
             String path = exchange.getRequestURI().getPath();
             if (!exchange.getRequestMethod().equals("GET")) unsafe(exchange, path);
             else if (path.startsWith("/web/")) file(exchange, path.substring("/web/".length()));
+            else if (path.equals("/favicon.ico")) file(exchange, "favicon.svg");
             else if (path.equals("/.carrel/events") && !joins) send(exchange, 404, "text/plain", "no such page");
             else if (path.endsWith("/events")) stream(exchange, path);
             else if (path.startsWith("/api/v1/")) api(exchange, path.substring("/api/v1/".length()));
@@ -98,34 +105,37 @@ final class PortalStandIn implements AutoCloseable {
             case "/cluster" -> page(exchange, 200, "cluster", Map.of("title", "Carrel", "me", samples.me()));
             case "/admin" -> page(exchange, 200, "admin", Map.of("title", "Carrel", "me", samples.me()));
             case "/apps/faithful" -> page(exchange, 200, "app", samples.managed());
-            case "/history" -> page(exchange, 200, "history", Map.of("title", "Carrel", "me", samples.me()));
-            case "/audit" -> page(exchange, 200, "audit", Map.of("title", "Carrel", "me", samples.me()));
-            case "/usage" ->
+            case "/history", "/audit", "/usage" ->
                 page(
                         exchange,
                         200,
-                        "usage",
+                        path.substring(1),
                         Map.of("title", "Carrel", "me", samples.me(), "zone", UsageInfo.zone(samples.zone)));
             case "/pools" -> page(exchange, 200, "pools", Map.of("title", "Carrel", "me", samples.me()));
             case "/people" ->
                 page(exchange, 200, "people", Map.of("title", "Carrel", "me", samples.me(), "mail", true));
-            case "/account" ->
-                page(exchange, 200, "account", Map.of("title", "Carrel", "me", samples.me(), "password", "here"));
+            case "/account" -> {
+                Map<String, Object> facts = new HashMap<>(proof);
+                facts.putAll(Map.of("title", "Carrel", "me", samples.me(), "publishes", true));
+                page(exchange, 200, "account", facts);
+            }
             case "/invitation" -> page(exchange, 200, "invitation", Map.of("title", "Carrel", "code", "1"));
             case "/sign-in" -> page(exchange, 200, "signin", Map.of("title", "Carrel", "next", "/"));
             case "/sign-in/uni/callback" -> page(exchange, 403, "signin", samples.notByProvider());
-            case "/ended" -> page(exchange, 410, "ended", samples.endedFacts());
-            case "/full" -> page(exchange, 503, "notice", samples.full());
-            case "/silent" -> page(exchange, 503, "silent", samples.silent());
+            case "/ended" -> page(exchange, 200, "ended", samples.endedFacts());
+            case "/full" -> page(exchange, 200, "notice", samples.full());
+            case "/silent" -> page(exchange, 200, "silent", samples.silent());
             case "/silent-with-files" -> {
                 Map<String, Object> facts = new HashMap<>(samples.silent());
                 facts.put("filesOf", "ada");
-                page(exchange, 503, "silent", facts);
+                page(exchange, 200, "silent", facts);
             }
-            case "/away" -> page(exchange, 503, "notice", samples.away());
+            case "/away" -> page(exchange, 200, "notice", samples.away());
             case "/sign-out" -> page(exchange, 200, "signout", samples.signOut());
             case "/join" -> page(exchange, 200, "join", samples.join());
             case "/join-by-asking" -> page(exchange, 200, "join", samples.askToJoin());
+            case "/onward" -> page(exchange, 200, "onward", Map.of());
+            case "/stay" -> exchange.sendResponseHeaders(204, -1); // browsers stay on the page that led here
             case "/consent" -> page(exchange, 200, "consent", samples.consent());
             default -> {
                 if (path.startsWith("/app/")) redirect(exchange, "/wait/" + SLOW);
@@ -143,6 +153,8 @@ final class PortalStandIn implements AutoCloseable {
                 .replace("{{lang}}", language)
                 .replace("{{nonce}}", nonce)
                 .replace("{{name}}", "Carrel")
+                .replace("{{onward}}", "/stay")
+                .replace("{{words}}", "Go on")
                 .replace("{{facts}}", Json.text(housed).replace("<", "\\u003c"));
         exchange.getResponseHeaders().set("Content-Security-Policy", POLICY.formatted(nonce));
         send(exchange, status, "text/html; charset=utf-8", html);
@@ -150,7 +162,7 @@ final class PortalStandIn implements AutoCloseable {
 
     private void api(HttpExchange exchange, String path) throws IOException {
         if (signedOut) {
-            send(exchange, 401, "application/problem+json", "{}");
+            refuse(exchange, 401, "{}");
             return;
         }
         List<String> parts = List.of(path.split("/"));
@@ -195,8 +207,10 @@ final class PortalStandIn implements AutoCloseable {
         boolean sure = "sure".equals(exchange.getRequestHeaders().getFirst("X-Carrel-Confirmation"));
         if (path.equals("/sign-in")) signIn(exchange, form(body));
         else if (path.endsWith("/confirmation")) send(exchange, 200, "application/json", "{\"confirmation\":\"sure\"}");
-        else if (path.endsWith("/roster") && !sure)
-            send(exchange, 403, "application/problem+json", "{\"type\":\"urn:carrel:confirm\"}");
+        else if (path.endsWith("/roster") && !sure) refuse(exchange, 403, "{\"type\":\"urn:carrel:confirm\"}");
+        else if (path.endsWith("/share")) send(exchange, 200, "application/json", SHARED);
+        else if (path.endsWith("/users") || path.endsWith("/open-invitations"))
+            send(exchange, 201, "application/json", LINK);
         else if (path.endsWith("/roster")) send(exchange, 200, "application/json", Json.text(samples.roster()));
         else if (path.contains("/.carrel/")) send(exchange, 200, "application/json", besideState);
         else send(exchange, 200, "application/json", "{}");
@@ -208,7 +222,7 @@ final class PortalStandIn implements AutoCloseable {
         } else {
             Map<String, Object> facts = new LinkedHashMap<>(Map.of("title", "Carrel", "next", "/", "problem", "wrong"));
             facts.put("user", form.getOrDefault("user", ""));
-            page(exchange, 401, "signin", facts);
+            page(exchange, 200, "signin", facts);
         }
     }
 
@@ -227,6 +241,7 @@ final class PortalStandIn implements AutoCloseable {
         int beside = path.indexOf("/.carrel/");
         String rest = beside < 0 ? "" : path.substring(beside + "/.carrel/".length());
         if (beside < 0) send(exchange, 200, "text/html; charset=utf-8", samples.appPage());
+        else if (rest.equals("handover")) send(exchange, 200, "application/json", "{}");
         else if (rest.equals("state")) send(exchange, 200, "application/json", besideState);
         else file(exchange, rest.startsWith("web/") ? rest.substring(4) : rest);
     }
@@ -269,6 +284,14 @@ final class PortalStandIn implements AutoCloseable {
             default -> "text/plain; charset=utf-8";
         };
         send(exchange, 200, type, Files.readString(file));
+    }
+
+    /// As `ExpectedRefusals` does it.
+    private static void refuse(HttpExchange exchange, int status, String problem) throws IOException {
+        String expects = exchange.getRequestHeaders().getFirst("X-Carrel-Expects");
+        boolean expected = expects != null && expects.contains(Integer.toString(status));
+        if (expected) exchange.getResponseHeaders().set("X-Carrel-Status", Integer.toString(status));
+        send(exchange, expected ? 200 : status, "application/problem+json", problem);
     }
 
     private static void redirect(HttpExchange exchange, String location) throws IOException {

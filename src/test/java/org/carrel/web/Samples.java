@@ -128,6 +128,7 @@ final class Samples {
                 successor,
                 null,
                 null,
+                null,
                 null);
     }
 
@@ -176,6 +177,7 @@ final class Samples {
                 ready ? now.plus(Duration.ofMinutes(minutesLeft)) : null,
                 null,
                 state.equals("reserved") ? 0 : null,
+                null,
                 null,
                 null,
                 null,
@@ -299,7 +301,8 @@ final class Samples {
                 null,
                 null,
                 null,
-                now.minus(Duration.ofHours(4)));
+                now.minus(Duration.ofHours(4)),
+                null);
     }
 
     private static List<Double> cpu(boolean quiet) {

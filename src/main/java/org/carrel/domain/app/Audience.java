@@ -3,6 +3,7 @@ package org.carrel.domain.app;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.Visitor;
@@ -22,6 +23,9 @@ public record Audience(
     public static final String ADMINISTRATORS = "admin";
 
     public static final Audience EVERYBODY = new Audience(Set.of(), Set.of());
+
+    /// before a name among the managers; no group's has a line break
+    private static final String ONLY_USER = "user\n";
 
     public Audience {
         users = Set.copyOf(users);
@@ -47,13 +51,19 @@ public record Audience(
         return new Audience(users, groups, visitors, sharing, names, embedding);
     }
 
+    /// By these, and by no group of the same name.
+    public Audience managedByUsers(Set<UserId> those) {
+        return managedBy(those.stream().map(user -> ONLY_USER + user).collect(Collectors.toSet()));
+    }
+
     public Audience embeddedIn(List<String> sites) {
         return new Audience(users, groups, visitors, sharing, managers, new Embedding(sites));
     }
 
     public boolean isManagedBy(Principal principal) {
         return principal.isAdmin()
-                || principal.user() instanceof UserId user && managers.contains(user.value())
+                || principal.user() instanceof UserId user
+                        && (managers.contains(user.value()) || managers.contains(ONLY_USER + user))
                 || principal.groups().stream().anyMatch(managers::contains);
     }
 

@@ -11,16 +11,18 @@ import java.util.Optional;
 /// @param container   what they run in; empty: processes of the machine
 /// @param memoryLimit bytes at which one is ended; 0: none; empty: what it is counted with
 /// @param cpuLimit    thousandths of a core that one never gets more of; 0: all that are idle
+/// @param published   where the app is a user's
 public record Launching(
         StartMode start,
         Optional<Warm> warm,
         int seats,
         Optional<Container> container,
         Optional<Long> memoryLimit,
-        int cpuLimit) {
+        int cpuLimit,
+        Optional<Published> published) {
     public static final int SEATS_MOST = 1000;
-    public static final Launching ORDINARY =
-            new Launching(StartMode.ORDINARY, Optional.empty(), 1, Optional.empty(), Optional.empty(), 0);
+    public static final Launching ORDINARY = new Launching(
+            StartMode.ORDINARY, Optional.empty(), 1, Optional.empty(), Optional.empty(), 0, Optional.empty());
 
     public Launching {
         require(seats >= 1 && seats <= SEATS_MOST, "a session has 1 to 1000 seats, not " + seats);
@@ -28,26 +30,30 @@ public record Launching(
     }
 
     public Launching by(StartMode other) {
-        return new Launching(other, warm, seats, container, memoryLimit, cpuLimit);
+        return new Launching(other, warm, seats, container, memoryLimit, cpuLimit, published);
     }
 
     public Launching with(Warm other) {
-        return new Launching(start, Optional.of(other), seats, container, memoryLimit, cpuLimit);
+        return new Launching(start, Optional.of(other), seats, container, memoryLimit, cpuLimit, published);
     }
 
     public Launching withSeats(int other) {
-        return new Launching(start, warm, other, container, memoryLimit, cpuLimit);
+        return new Launching(start, warm, other, container, memoryLimit, cpuLimit, published);
     }
 
     public Launching in(Container other) {
-        return new Launching(start, warm, seats, Optional.of(other), memoryLimit, cpuLimit);
+        return new Launching(start, warm, seats, Optional.of(other), memoryLimit, cpuLimit, published);
     }
 
     public Launching withMemoryLimit(long other) {
-        return new Launching(start, warm, seats, container, Optional.of(other), cpuLimit);
+        return new Launching(start, warm, seats, container, Optional.of(other), cpuLimit, published);
     }
 
     public Launching withCpuLimit(int millis) {
-        return new Launching(start, warm, seats, container, memoryLimit, millis);
+        return new Launching(start, warm, seats, container, memoryLimit, millis, published);
+    }
+
+    public Launching of(Published other) {
+        return new Launching(start, warm, seats, container, memoryLimit, cpuLimit, Optional.of(other));
     }
 }

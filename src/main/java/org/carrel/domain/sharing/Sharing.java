@@ -38,6 +38,7 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
 
     /// @return empty for everybody who isn't let in, the owner too
     public Optional<Participant> participant(Owner user) {
+        if (participants.isEmpty()) return Optional.empty(); // asked for every request
         return participants.stream().filter(it -> it.user().equals(user)).findFirst();
     }
 

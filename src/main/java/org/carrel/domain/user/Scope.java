@@ -15,7 +15,9 @@ public enum Scope {
     /// the words of the older cluster: see its nodes, and say what services this one works
     NODES,
     /// the words of the older pool service: get and give back machines for any user
-    POOL;
+    POOL,
+    /// publish apps and change those one owns; `Publishing` says at each call whether the user may
+    PUBLISH;
 
     public String word() {
         return name().toLowerCase(Locale.ROOT);

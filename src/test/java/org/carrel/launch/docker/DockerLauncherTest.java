@@ -44,6 +44,7 @@ import org.carrel.launch.LauncherContract;
 import org.carrel.launch.process.Directories;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.launch.process.StarterProcess;
+import org.carrel.support.AccountFiles;
 import org.carrel.support.Await;
 import org.carrel.support.Dockerd;
 import org.carrel.support.Needs;
@@ -443,8 +444,9 @@ class DockerLauncherTest extends LauncherContract {
         String account = "carrel-t-contained";
         Path homes = Files.createDirectories(root.resolve("people"));
         RStudioServerDouble.makeAccount(account, homes);
-        Process joining =
-                new ProcessBuilder("sh", "-c", "usermod --append --groups games $0 && id -G $0", account).start();
+        Process joining = new ProcessBuilder(
+                        AccountFiles.changedBy("sh", "-c", "usermod --append --groups games $0 && id -G $0", account))
+                .start();
         String groups = joining.inputReader().readAllAsString();
         Directories there = Directories.below(temporary.resolve("s"), temporary.resolve("r"))
                 .withHomes(homes)

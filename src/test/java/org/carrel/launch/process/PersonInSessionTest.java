@@ -19,6 +19,7 @@ import org.carrel.launch.Launcher.Life;
 import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.LauncherContract;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
+import org.carrel.support.AccountFiles;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.carrel.support.RStudioServerDouble;
@@ -93,7 +94,8 @@ class PersonInSessionTest {
 
     @Test
     void ssh_and_git_work_for_both() throws Exception {
-        try (SshServer server = SshServer.start(temporary, ACCOUNT, homes.resolve(ACCOUNT))) {
+        try (SshServer server = SshServer.start(temporary, ACCOUNT, homes.resolve(ACCOUNT));
+                AccountFiles _ = AccountFiles.unchanged()) {
             for (UserId user : List.of(ADA, BEN)) {
                 SessionId id = LauncherContract.newId();
                 Handle handle = run(id, user, "/bin/sh", "-c", """
@@ -160,6 +162,10 @@ class PersonInSessionTest {
     }
 
     private static void command(String... words) throws Exception {
-        assertThat(new ProcessBuilder(words).inheritIO().start().waitFor()).isZero();
+        assertThat(new ProcessBuilder(AccountFiles.changedBy(words))
+                        .inheritIO()
+                        .start()
+                        .waitFor())
+                .isZero();
     }
 }

@@ -15,6 +15,7 @@ import org.carrel.domain.user.UserId;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.LauncherContract;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
+import org.carrel.support.AccountFiles;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.junit.jupiter.api.AfterEach;
@@ -73,8 +74,11 @@ class SessionNamesTest {
     @Test
     void a_uid_without_an_account_has_a_name_a_group_and_a_home() throws Exception {
         hands(Path.of("/etc"));
-        Handle handle = run("whoami; id -gn; getent passwd \"$(id -u)\" | cut -d: -f6; echo \"$HOME\"; echo said");
-        Await.until("its words", () -> log().contains("said"));
+        Handle handle;
+        try (AccountFiles _ = AccountFiles.unchanged()) {
+            handle = run("whoami; id -gn; getent passwd \"$(id -u)\" | cut -d: -f6; echo \"$HOME\"; echo said");
+            Await.until("its words", () -> log().contains("said"));
+        }
         String home = directories.homes().resolve("ada").toString();
         assertThat(log().lines()).containsExactly("ada", "ada", home, home, "said");
         launcher.clean(id, handle);

@@ -1,0 +1,4 @@
+package org.carrel.api;
+
+/// `POST /api/v1/published/{app}/trust`.
+public record PublishedTrustRequest(boolean trusted) {}

@@ -1,0 +1,259 @@
+package org.carrel.cli;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.carrel.api.ApiClient;
+import org.carrel.api.Json;
+import org.carrel.api.PublishedInfo;
+import org.carrel.api.PublishedVersion;
+import org.carrel.cli.bundle.Bundle;
+import org.carrel.cli.bundle.BundleKind;
+import org.carrel.cli.bundle.UnpublishableException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `carrel publish`
+@Command(
+        name = "publish",
+        description = {
+            "Put the app in a directory on Carrel, or a new version of it, and print its address.",
+            "It needs a token with the scope \"publish\", or CONNECT_SERVER and CONNECT_API_KEY. A manifest.json says what"
+                    + " the app is, else its files do. Packages come from its renv.lock or requirements.txt.",
+            "Left out are version control, installed packages, caches, .Renviron, .env, and what a .rscignore names."
+        },
+        footer = {
+            "",
+            "Example:",
+            "  carrel token --save --scope use,publish",
+            "  carrel publish tides --dry-run",
+            "  carrel publish tides --title \"Tides of the bay\" --env DB_PASSWORD"
+        })
+final class PublishCommand implements Callable<Integer> {
+    /// of what is left out, outside a dry run
+    private static final int NAMED_MOST = 8;
+
+    private final CommandEnvironment environment;
+
+    @Mixin
+    ServerOptions server = new ServerOptions();
+
+    @Parameters(paramLabel = "DIRECTORY", description = "Of the app; . for this one.")
+    Path directory = Path.of("");
+
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "Your app of this name gets a new version, or is made. Default: the directory's name.")
+    Optional<String> name = Optional.empty();
+
+    @Option(
+            names = "--app",
+            paramLabel = "APP",
+            description =
+                    "This app gets a new version, also a colleague's that you own; as `carrel published` lists it.")
+    Optional<String> app = Optional.empty();
+
+    @Option(names = "--title", paramLabel = "TEXT", description = "What people read on its tile.")
+    Optional<String> title = Optional.empty();
+
+    @Option(
+            names = "--kind",
+            paramLabel = "KIND",
+            completionCandidates = BundleKind.Words.class,
+            description = "Where the files don't tell: ${COMPLETION-CANDIDATES}.")
+    Optional<String> kind = Optional.empty();
+
+    @Option(
+            names = "--entrypoint",
+            paramLabel = "FILE",
+            description = "The file that the app begins with; for Python also MODULE:OBJECT.")
+    Optional<String> entrypoint = Optional.empty();
+
+    @Option(
+            names = "--env",
+            paramLabel = "NAME",
+            description = "Give the app this variable as a secret, with the value that it has here. May be repeated.")
+    List<String> variables = new ArrayList<>();
+
+    @Option(names = "--follow-links", description = "Also send what links lead to outside the directory.")
+    boolean followsLinks;
+
+    @Option(names = "--preview", description = "Build the version for its owners to try; the live one stays.")
+    boolean preview;
+
+    @Option(names = "--dry-run", description = "Say what would be sent, and to which app. Nothing is sent or changed.")
+    boolean dryRun;
+
+    PublishCommand(CommandEnvironment environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Integer call() throws IOException, Failure, InterruptedException {
+        if (name.isPresent() && app.isPresent()) throw new Failure(Exit.USAGE, "Choose one of --name and --app.");
+        Map<String, String> values = values();
+        Bundle bundle = bundle();
+        if (!dryRun) summarize(bundle.contents());
+        else if (!server.json) list(bundle.contents());
+        ApiClient client = server.publishingClient(environment);
+        if (client.isLocal())
+            throw new Failure(
+                    Exit.NOT_SIGNED_IN,
+                    "An app is some user's, so this needs a token.\nGet one with: "
+                            + server.asked(environment).get());
+        Optional<PublishedInfo> known = known(client);
+        if (dryRun) foretell(bundle.contents(), known, client);
+        else publish(bundle, values, known, client);
+        return Exit.OK.code();
+    }
+
+    /// Never from the command line, which every user of the machine can read.
+    private Map<String, String> values() throws Failure {
+        Map<String, String> values = new TreeMap<>();
+        for (String variable : variables) {
+            if (!variable.matches("[A-Za-z_][A-Za-z0-9_]*"))
+                throw new Failure(
+                        Exit.USAGE,
+                        "--env takes the name of a variable alone, and its value from the environment:"
+                                + " others can read a command line.");
+            String value = environment.environment().get(variable);
+            if (value == null)
+                throw new Failure(Exit.USAGE, variable + " is not set here; export it, or leave out that --env.");
+            values.put(variable, value);
+        }
+        return values;
+    }
+
+    private Bundle bundle() throws IOException, Failure {
+        try {
+            return Bundle.of(directory, new Bundle.Hints(kind, entrypoint, followsLinks));
+        } catch (UnpublishableException why) {
+            throw new Failure(Exit.USAGE, Formatting.clean(String.valueOf(why.getMessage())));
+        }
+    }
+
+    private String name() throws Failure {
+        return name.or(() -> Optional.ofNullable(
+                                directory.toAbsolutePath().normalize().getFileName())
+                        .map(Path::toString))
+                .filter(it -> !it.isBlank())
+                .orElseThrow(() -> new Failure(Exit.USAGE, "The app needs a name; give one with --name."));
+    }
+
+    private Optional<PublishedInfo> known(ApiClient client) throws IOException, Failure {
+        if (app.isPresent()) return Optional.of(PublishedCommand.find(client, app.get()));
+        List<ConnectCalls.Content> named = new ConnectCalls(client).named(name());
+        if (named.size() > 1)
+            throw new Failure(
+                    Exit.USAGE,
+                    "You own " + named.size() + " apps of the name \"" + Formatting.clean(name())
+                            + "\". Say which with --app; \"carrel published\" lists them.");
+        if (named.isEmpty()) return Optional.empty();
+        return Optional.of(PublishedCommand.find(client, named.getFirst().guid()));
+    }
+
+    private void publish(Bundle bundle, Map<String, String> values, Optional<PublishedInfo> known, ApiClient client)
+            throws IOException, Failure, InterruptedException {
+        say(environment.err(), "Publishing " + target(known, client) + ".");
+        ConnectCalls calls = new ConnectCalls(client);
+        String guid = known.isPresent()
+                ? known.get().guid()
+                : calls.create(name(), title.orElse("")).guid();
+        String uploaded;
+        try (UploadProgress progress =
+                new UploadProgress(environment, bundle.contents().bytes())) {
+            uploaded = calls.upload(guid, out -> bundle.writeTo(out, progress));
+        }
+        if (known.isPresent() && title.isPresent()) calls.retitle(guid, title.get());
+        if (!values.isEmpty()) calls.setVariables(guid, values);
+        String deployment = calls.deploy(guid, uploaded, !preview);
+        calls.await(deployment, environment.err()::println);
+        report(PublishedCommand.find(client, guid), deployment, client);
+    }
+
+    private void report(PublishedInfo now, String deployment, ApiClient client) throws Failure {
+        PublishedVersion version = now.versions().stream()
+                .filter(one -> now.deployments().stream()
+                        .anyMatch(it -> it.id().equals(deployment)
+                                && Integer.valueOf(one.number()).equals(it.version())))
+                .findFirst()
+                .orElseThrow(() -> new Failure(
+                        Exit.FAILED,
+                        "Newer versions have taken its place; see: carrel published versions " + now.app()));
+        String url =
+                client.address().absolute(preview && version.previewUrl() != null ? version.previewUrl() : now.url());
+        if (preview)
+            say(environment.err(), "To make it live: carrel published use " + now.app() + " " + version.number());
+        else if (PublishedCommand.isOwnersOnly(now.permissions()))
+            say(
+                    environment.err(),
+                    "Only its owners can open it. For others: carrel published allow " + now.app() + " USER");
+        if (server.json)
+            environment
+                    .out()
+                    .println(Json.pretty(new Result(now.app(), now.guid(), version.number(), version.live(), url)));
+        else say(environment.out(), url);
+    }
+
+    private record Result(String app, String guid, int version, boolean live, String url) {}
+
+    private void foretell(Bundle.Contents contents, Optional<PublishedInfo> known, ApiClient client) throws Failure {
+        if (!server.json) {
+            say(environment.out(), "Would publish " + target(known, client) + ". Nothing was sent.");
+            return;
+        }
+        Map<String, Object> plan = new LinkedHashMap<>();
+        plan.put("new", known.isEmpty());
+        plan.put("name", known.isPresent() ? known.get().name() : name());
+        known.ifPresent(it -> plan.put("app", it.app()));
+        plan.put("variables", variables);
+        plan.put("bundle", contents);
+        environment.out().println(Json.pretty(plan));
+    }
+
+    private String target(Optional<PublishedInfo> known, ApiClient client) throws Failure {
+        String what = known.isPresent() ? "a new version of " + known.get().app() : "the new app \"" + name() + "\"";
+        return what + " at " + client.address().text() + (preview ? ", as a preview" : "");
+    }
+
+    private void summarize(Bundle.Contents contents) {
+        describe(environment.err(), contents);
+        int more = contents.leftOut().size() - NAMED_MOST;
+        String first = contents.leftOut().keySet().stream().limit(NAMED_MOST).collect(Collectors.joining(", "));
+        if (!first.isEmpty())
+            say(environment.err(), "Left out:  " + first + (more > 0 ? " and " + more + " more" : ""));
+    }
+
+    private void list(Bundle.Contents contents) {
+        PrintStream out = environment.out();
+        describe(out, contents);
+        contents.files().forEach((path, bytes) -> say(out, "  " + path + " (" + Formatting.bytes(bytes) + ")"));
+        if (!contents.leftOut().isEmpty()) out.println("Left out:");
+        contents.leftOut().forEach((path, why) -> say(out, "  " + path + " (" + why + ")"));
+    }
+
+    private void describe(PrintStream to, Bundle.Contents contents) {
+        say(
+                to,
+                "Kind:      " + contents.kind()
+                        + contents.entrypoint().map(it -> " (" + it + ")").orElse(""));
+        if (!contents.packages().isEmpty()) say(to, "Packages:  " + String.join("; ", contents.packages()));
+        if (!variables.isEmpty()) say(to, "Variables: " + String.join(", ", variables));
+        say(to, "Files:     " + contents.files().size() + ", " + Formatting.bytes(contents.bytes()));
+    }
+
+    private static void say(PrintStream to, String line) {
+        to.println(Formatting.clean(line));
+    }
+}

@@ -1,0 +1,374 @@
+package org.carrel.cli;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.carrel.api.ApiClient;
+import org.carrel.api.ApiWords;
+import org.carrel.api.Items;
+import org.carrel.api.Json;
+import org.carrel.api.PublishedDeployment;
+import org.carrel.api.PublishedDeploymentRequest;
+import org.carrel.api.PublishedInfo;
+import org.carrel.api.PublishedPermissions;
+import org.carrel.api.PublishedPermissionsRequest;
+import org.carrel.api.PublishedSummary;
+import org.carrel.api.PublishedVersion;
+import org.carrel.cli.bundle.BundleKind;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `carrel published`, and `carrel published versions | use | back | allow | disallow | delete`
+@Command(
+        name = "published",
+        description = "Lists the published apps that you own, and changes them. Administrators see all.",
+        synopsisSubcommandLabel = "[COMMAND]",
+        footer = {
+            "",
+            "Example:",
+            "  carrel published",
+            "  carrel published back tides",
+            "",
+            "Help on a command: carrel published COMMAND --help"
+        })
+final class PublishedCommand implements Callable<Integer> {
+    private final CommandEnvironment environment;
+
+    @Mixin
+    ServerOptions server = new ServerOptions();
+
+    private PublishedCommand(CommandEnvironment environment) {
+        this.environment = environment;
+    }
+
+    static CommandLine line(CommandEnvironment environment) {
+        return new CommandLine(new PublishedCommand(environment))
+                .addSubcommand("versions", new Versions(environment))
+                .addSubcommand("use", new Use(environment))
+                .addSubcommand("back", new Back(environment))
+                .addSubcommand("allow", new Allow(environment))
+                .addSubcommand("disallow", new Disallow(environment))
+                .addSubcommand("delete", new Delete(environment));
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        List<PublishedSummary> apps =
+                server.publishingClient(environment).list(ApiWords.PUBLISHED, PublishedSummary.class);
+        if (server.json) environment.out().println(Json.pretty(new Items<>(apps)));
+        else if (apps.isEmpty())
+            environment.out().println("You own no published app. To make one: carrel publish DIRECTORY");
+        else
+            Formatting.table(
+                            List.of("APP", "TITLE", "LIVE", "CHANGED", "OWNERS", "OPEN TO"),
+                            apps.stream().map(this::row).toList(),
+                            false)
+                    .forEach(environment.out()::println);
+        return Exit.OK.code();
+    }
+
+    private List<String> row(PublishedSummary app) {
+        return List.of(
+                app.app(),
+                app.title(),
+                Objects.toString(app.live(), "-") + (app.building() ? " (building)" : ""),
+                Formatting.ago(app.changed(), environment.clock().instant()),
+                String.join(", ", app.permissions().owners()),
+                audience(app.permissions()) + (app.heldBack() ? " (once trusted)" : ""));
+    }
+
+    /// @param app what the catalog calls it, or its GUID
+    static PublishedInfo find(ApiClient client, String app) throws IOException, Failure {
+        if (!app.matches("[A-Za-z0-9_-]{1,64}"))
+            throw new Failure(
+                    Exit.USAGE,
+                    "\"" + Formatting.clean(app)
+                            + "\" is no app's address; \"carrel published\" lists them under APP.");
+        return client.get(ApiWords.PUBLISHED + "/" + app, PublishedInfo.class);
+    }
+
+    static boolean isOwnersOnly(PublishedPermissions who) {
+        return !who.everybody() && who.users().isEmpty() && who.groups().isEmpty();
+    }
+
+    private static String audience(PublishedPermissions who) {
+        if (who.everybody()) return "everybody who signs in";
+        if (isOwnersOnly(who)) return "its owners";
+        return String.join(
+                ", ",
+                Stream.concat(who.users().stream(), who.groups().stream().map(group -> "group " + group))
+                        .toList());
+    }
+
+    /// What is done with one app.
+    abstract static class OfOne implements Callable<Integer> {
+        final CommandEnvironment environment;
+
+        @Mixin
+        ServerOptions server = new ServerOptions();
+
+        @CommandLine.ParentCommand
+        @Nullable
+        PublishedCommand parent;
+
+        @Parameters(index = "0", paramLabel = "APP", description = "As `carrel published` lists it.")
+        String name = "";
+
+        OfOne(CommandEnvironment environment) {
+            this.environment = environment;
+        }
+
+        @Override
+        public Integer call() throws IOException, Failure, InterruptedException {
+            if (parent != null) server.inherit(parent.server);
+            ApiClient client = server.publishingClient(environment);
+            PublishedInfo now = ask(client, find(client, name));
+            if (server.json) environment.out().println(Json.pretty(now));
+            else said(now).forEach(line -> environment.out().println(Formatting.clean(line)));
+            return Exit.OK.code();
+        }
+
+        abstract PublishedInfo ask(ApiClient client, PublishedInfo app)
+                throws IOException, Failure, InterruptedException;
+
+        abstract List<String> said(PublishedInfo now);
+
+        static String path(PublishedInfo app) {
+            return ApiWords.PUBLISHED + "/" + app.guid();
+        }
+    }
+
+    @Command(
+            name = "versions",
+            description = "Lists the versions of an app, the newest first.",
+            footer = {"", "Example:", "  carrel published versions tides"})
+    static final class Versions extends OfOne {
+        Versions(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        @Override
+        PublishedInfo ask(ApiClient client, PublishedInfo app) {
+            return app;
+        }
+
+        @Override
+        List<String> said(PublishedInfo now) {
+            return Formatting.table(
+                    List.of("VERSION", "STATE", "KIND", "BY", "UPLOADED", "SIZE", "PREVIEW"),
+                    now.versions().stream().map(this::row).toList(),
+                    false);
+        }
+
+        private List<String> row(PublishedVersion version) {
+            return List.of(
+                    Integer.toString(version.number()),
+                    version.live() ? "live" : version.state(),
+                    BundleKind.wordFor(version.kind()),
+                    version.by(),
+                    Formatting.ago(version.at(), environment.clock().instant()),
+                    Formatting.bytes(version.bytes()),
+                    Objects.toString(version.previewUrl(), "-"));
+        }
+    }
+
+    /// Makes a version the live one.
+    abstract static class Switch extends OfOne {
+        Switch(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        abstract int version(PublishedInfo app) throws Failure;
+
+        @Override
+        PublishedInfo ask(ApiClient client, PublishedInfo app) throws IOException, Failure, InterruptedException {
+            PublishedDeployment begun = client.post(
+                    path(app) + "/deployments",
+                    new PublishedDeploymentRequest(version(app), false),
+                    PublishedDeployment.class);
+            if (!begun.state().equals(PublishedDeployment.SUCCEEDED))
+                new ConnectCalls(client).await(begun.id(), environment.err()::println);
+            return find(client, app.guid());
+        }
+
+        @Override
+        List<String> said(PublishedInfo now) {
+            return List.of(
+                    "New sessions of " + now.app() + " get version " + now.live() + "; running ones keep theirs.");
+        }
+    }
+
+    @Command(
+            name = "use",
+            description = "Makes a version the live one. One that isn't built yet is built first.",
+            footer = {"", "Example:", "  carrel published use tides 3"})
+    static final class Use extends Switch {
+        @Parameters(index = "1", paramLabel = "VERSION", description = "Its number.")
+        int number;
+
+        Use(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        @Override
+        int version(PublishedInfo app) {
+            return number;
+        }
+    }
+
+    @Command(
+            name = "back",
+            description = "Goes back to the version that was live before, at once. Doing it again undoes that.",
+            footer = {"", "Example:", "  carrel published back tides"})
+    static final class Back extends Switch {
+        Back(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        @Override
+        int version(PublishedInfo app) throws Failure {
+            Integer former = app.former();
+            if (former != null) return former;
+            throw new Failure(Exit.FAILED, "No other version was live before; see: carrel published versions " + name);
+        }
+    }
+
+    /// Changes who may open or own an app.
+    abstract static class Permit extends OfOne {
+        @Parameters(index = "1..*", paramLabel = "USER", description = "Users, as to opening it.")
+        List<String> users = new ArrayList<>();
+
+        @Option(names = "--group", paramLabel = "GROUP", split = ",", description = "The members of a group, likewise.")
+        List<String> groups = new ArrayList<>();
+
+        @Option(names = "--everybody", description = "Everybody who signs in, likewise.")
+        boolean everybody;
+
+        @Option(
+                names = "--owner",
+                paramLabel = "USER",
+                split = ",",
+                description = "A user, as to deploying and changing it.")
+        List<String> owners = new ArrayList<>();
+
+        Permit(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        abstract List<String> changed(List<String> old, List<String> named) throws Failure;
+
+        abstract boolean allows();
+
+        @Override
+        PublishedInfo ask(ApiClient client, PublishedInfo app) throws IOException, Failure {
+            if (users.isEmpty() && groups.isEmpty() && owners.isEmpty() && !everybody)
+                throw new Failure(Exit.USAGE, "Name users, --group, --owner or --everybody.");
+            PublishedPermissions old = app.permissions();
+            return client.post(
+                    path(app) + "/permissions",
+                    new PublishedPermissionsRequest(
+                            owners.isEmpty() ? null : changed(old.owners(), owners),
+                            everybody ? allows() : null,
+                            users.isEmpty() ? null : changed(old.users(), users),
+                            groups.isEmpty() ? null : changed(old.groups(), groups)),
+                    PublishedInfo.class);
+        }
+
+        @Override
+        List<String> said(PublishedInfo now) {
+            List<String> lines = new ArrayList<>();
+            lines.add("Owners:  " + String.join(", ", now.permissions().owners()));
+            lines.add("Open to: " + audience(now.permissions()));
+            if (now.heldBack())
+                lines.add(
+                        "Apps share the portal's origin here: an administrator must trust it before they can open it.");
+            return lines;
+        }
+    }
+
+    @Command(
+            name = "allow",
+            description = "Lets more people open an app, or own it.",
+            footer = {
+                "",
+                "Example:",
+                "  carrel published allow tides ben --group lab",
+                "  carrel published allow tides --owner eva"
+            })
+    static final class Allow extends Permit {
+        Allow(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        @Override
+        List<String> changed(List<String> old, List<String> named) {
+            return Stream.concat(old.stream(), named.stream()).distinct().toList();
+        }
+
+        @Override
+        boolean allows() {
+            return true;
+        }
+    }
+
+    @Command(
+            name = "disallow",
+            description = "Takes back what was allowed.",
+            footer = {"", "Example:", "  carrel published disallow tides --everybody"})
+    static final class Disallow extends Permit {
+        Disallow(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        /// A slip of the finger must not look as if somebody had been shut out.
+        @Override
+        List<String> changed(List<String> old, List<String> named) throws Failure {
+            for (String one : named)
+                if (!old.contains(one))
+                    throw new Failure(
+                            Exit.NOT_FOUND,
+                            "\"" + Formatting.clean(one) + "\" was not allowed that, so nothing was changed;"
+                                    + " \"carrel published\" shows who is.");
+            return old.stream().filter(one -> !named.contains(one)).toList();
+        }
+
+        @Override
+        boolean allows() {
+            return false;
+        }
+    }
+
+    @Command(
+            name = "delete",
+            description = "Deletes an app for good, with its versions and variables. Its sessions end.",
+            footer = {"", "Example:", "  carrel published delete tides"})
+    static final class Delete extends OfOne {
+        @Option(names = "--yes", description = "Don't ask.")
+        boolean yes;
+
+        Delete(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        @Override
+        PublishedInfo ask(ApiClient client, PublishedInfo app) throws IOException, Failure {
+            String question = "Delete \"" + app.title() + "\" with all its versions, and end its sessions? [y/N] ";
+            if (!yes && !environment.isAgreed(Formatting.clean(question)))
+                throw new Failure(Exit.FAILED, "Nothing was deleted. To delete it without a question: --yes");
+            client.delete(path(app));
+            return app;
+        }
+
+        @Override
+        List<String> said(PublishedInfo now) {
+            return List.of("Deleted " + now.app() + ".");
+        }
+    }
+}

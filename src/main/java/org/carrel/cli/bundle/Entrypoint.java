@@ -1,0 +1,121 @@
+package org.carrel.cli.bundle;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// What kind of app a directory holds, and where it begins, told from its files. Where several files could be the
+/// beginning and none has a usual name, the publisher is asked.
+/// @param file   its path
+/// @param object that a Python server is to run, where the publisher named one
+record Entrypoint(BundleKind mode, String file, Optional<String> object) {
+    private static final String PLUMBER = "(plumber|entrypoint)\\.r";
+    private static final String SHINY = "(app|server)\\.r";
+    private static final String DOCUMENT = ".*\\.[rq]md";
+    private static final String PYTHON = ".*\\.py";
+    private static final String NOTEBOOK = ".*\\.ipynb";
+    private static final String PAGE = ".*\\.html?";
+    /// the first that some file at the top has, and that is an app, decides
+    private static final List<String> IN_ORDER = List.of(PLUMBER, "app\\.r", PYTHON, DOCUMENT, SHINY, NOTEBOOK, PAGE);
+
+    private static final List<String> USUAL_NAMES =
+            List.of("entrypoint", "index", "app", "main", "streamlit_app", "api", "application");
+    private static final Pattern FRONT_MATTER = Pattern.compile("(?s)\\A\\s*---\\h*\\R(.*?)\\R(?:---|\\.\\.\\.)");
+    private static final Pattern SHINY_RUNTIME =
+            Pattern.compile("(?m)^(?:runtime:|server:(?:\\s+type:)?)\\h*[\"']?shiny");
+
+    /// @param kind  as the publisher said it
+    /// @param named likewise: a file, or `module:object`
+    static Entrypoint of(AppFiles files, Optional<BundleKind> kind, Optional<String> named)
+            throws IOException, UnpublishableException {
+        Optional<String> object = named.filter(it -> it.matches("[^:]+:\\w+")).map(it -> it.split(":")[1]);
+        String file = named.isPresent() ? existing(files, named.get(), object.isPresent()) : found(files, kind);
+        BundleKind mode = kind.isPresent()
+                ? kind.get()
+                : modeOf(files, file)
+                        .orElseThrow(() -> new UnpublishableException(
+                                "can't tell what kind of app " + file + " is; say it with --kind"));
+        if (mode != BundleKind.STATIC && !file.matches("(?i)" + namesOf(mode)))
+            throw new UnpublishableException("an app of the kind " + mode.word() + " can't begin with " + file
+                    + (mode == BundleKind.SHINY
+                            ? "; it needs an app.R or a server.R at the top"
+                            : "; name another --kind or --entrypoint"));
+        return new Entrypoint(mode, file, object);
+    }
+
+    private static String existing(AppFiles files, String named, boolean hasObject) throws UnpublishableException {
+        String path = (hasObject ? named.split(":")[0] : named).replaceAll("^\\./", "");
+        return Stream.of(path, path.replace('.', '/') + ".py")
+                .filter(files::has)
+                .findFirst()
+                .orElseThrow(() -> new UnpublishableException("--entrypoint " + named
+                        + " is not among the files that are sent; name it from the app's directory"));
+    }
+
+    private static String found(AppFiles files, Optional<BundleKind> kind) throws IOException, UnpublishableException {
+        for (String names : kind.map(it -> List.of(namesOf(it))).orElse(IN_ORDER)) {
+            List<String> all = files.atTop(names);
+            List<String> fitting = new ArrayList<>();
+            for (String file : all) {
+                Optional<BundleKind> mode = modeOf(files, file);
+                if (kind.isPresent() ? mode.equals(kind) : mode.isPresent()) fitting.add(file);
+            }
+            // a server.R beside a document that is only rendered is the app
+            if (kind.isEmpty() && names.equals(DOCUMENT) && isShinyWithNotes(files, fitting)) continue;
+            if (!fitting.isEmpty()) return oneOf(fitting);
+            if (kind.isPresent() && !all.isEmpty()) return oneOf(all);
+        }
+        throw new UnpublishableException(
+                "found no " + kind.map(it -> it.word() + " ").orElse("") + "app in " + files.file("")
+                        + ". One begins with an app.R, server.R, plumber.R, .Rmd, .qmd, .ipynb, .html or .py file at the"
+                        + " top; name another with --entrypoint and --kind");
+    }
+
+    private static boolean isShinyWithNotes(AppFiles files, List<String> documents) throws IOException {
+        for (String document : documents) if (hasShinyRuntime(files, document)) return false;
+        return !files.atTop(SHINY).isEmpty();
+    }
+
+    private static String oneOf(List<String> files) throws UnpublishableException {
+        if (files.size() == 1) return files.getFirst();
+        for (String usual : USUAL_NAMES)
+            for (String file : files) if (file.matches("(?i)" + usual + "\\.\\w+")) return file;
+        throw new UnpublishableException("the app could begin with " + files.get(0) + " or with " + files.get(1)
+                + "; say which with --entrypoint");
+    }
+
+    private static String namesOf(BundleKind mode) {
+        return switch (mode) {
+            case SHINY -> SHINY;
+            case PLUMBER -> ".*\\.r";
+            case RMD, RMD_SHINY -> ".*\\.rmd";
+            case QUARTO, QUARTO_SHINY -> ".*\\.([rq]md|ipynb|md)";
+            case NOTEBOOK, VOILA -> NOTEBOOK;
+            case STATIC -> PAGE;
+            case PYTHON_SHINY, STREAMLIT, DASH, FASTAPI, FLASK, GRADIO, PANEL, BOKEH -> PYTHON;
+        };
+    }
+
+    private static Optional<BundleKind> modeOf(AppFiles files, String file) throws IOException {
+        if (file.matches("(?i)" + PLUMBER)) return Optional.of(BundleKind.PLUMBER);
+        if (file.matches("(?i)" + SHINY)) return Optional.of(BundleKind.SHINY);
+        if (file.matches("(?i)" + PYTHON)) return new PythonSource(files.beginningOf(file)).framework();
+        if (file.matches("(?i)" + NOTEBOOK)) return Optional.of(BundleKind.NOTEBOOK);
+        if (file.matches("(?i)" + PAGE)) return Optional.of(BundleKind.STATIC);
+        if (!file.matches("(?i)" + DOCUMENT)) return Optional.empty();
+        boolean isQuarto =
+                file.matches("(?i).*\\.qmd") || !files.atTop("_quarto\\.ya?ml").isEmpty();
+        if (hasShinyRuntime(files, file)) return Optional.of(isQuarto ? BundleKind.QUARTO_SHINY : BundleKind.RMD_SHINY);
+        return Optional.of(isQuarto ? BundleKind.QUARTO : BundleKind.RMD);
+    }
+
+    private static boolean hasShinyRuntime(AppFiles files, String document) throws IOException {
+        return FRONT_MATTER
+                .matcher(files.beginningOf(document))
+                .results()
+                .anyMatch(head -> SHINY_RUNTIME.matcher(head.group(1)).find());
+    }
+}

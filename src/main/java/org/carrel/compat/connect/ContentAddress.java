@@ -1,0 +1,51 @@
+package org.carrel.compat.connect;
+
+import static org.carrel.compat.connect.ConnectAnswers.object;
+
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.carrel.domain.publish.AppVersion;
+import org.carrel.domain.publish.PublishedApp;
+import org.carrel.http.Answer;
+import org.carrel.http.Request;
+import org.carrel.port.PublishRefusal;
+import org.carrel.port.Publishing;
+
+/// `/content/GUID/`, and `/content/GUID/_bundleID/` for one version. A browser is led to where the app starts. A client
+/// asks here whether what it has deployed runs: no session is begun for it, since a version has started once before it
+/// counts as built.
+record ContentAddress(Publishing publishing, ClientProofs proofs) {
+    private static final Pattern PATH =
+            Pattern.compile("/content/([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})(?:/_bundle([0-9]{1,9}))?/?");
+
+    static boolean knows(String path) {
+        return PATH.matcher(path).matches();
+    }
+
+    Answer.Whole answer(Request request) throws PublishRefusal {
+        Matcher path = PATH.matcher(request.head().path());
+        if (!path.matches() || !request.head().method().matches("GET|HEAD"))
+            throw new PublishRefusal(405, "this address only leads to the app");
+        boolean isClient = ClientProofs.areOffered(request);
+        PublishedApp app = isClient
+                ? publishing.find(proofs.publisher(request), path.group(1))
+                : publishing.byGuid(path.group(1)).orElseThrow(() -> new PublishRefusal(404, "there is no such app"));
+        Optional<AppVersion> preview = preview(app, path);
+        String start =
+                "/app/" + app.app() + preview.map(it -> "/" + it.previewName()).orElse("");
+        String query = request.head().query();
+        if (!isClient) return Answer.redirect(302, query.isEmpty() ? start : start + "?" + query);
+        AppVersion built = preview.or(app.history()::live)
+                .filter(it -> it.release().isPresent())
+                .orElseThrow(() -> new PublishRefusal(503, "it hasn't started; the log of its deploy says why"));
+        return ConnectAnswers.ok(object().put("version", built.number()).put("start", start));
+    }
+
+    private static Optional<AppVersion> preview(PublishedApp app, Matcher path) throws PublishRefusal {
+        if (path.group(2) == null) return Optional.empty();
+        return Optional.of(app.history()
+                .version(Integer.parseInt(path.group(2)))
+                .orElseThrow(() -> new PublishRefusal(404, "the app has no such version")));
+    }
+}

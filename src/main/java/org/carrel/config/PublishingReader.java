@@ -1,0 +1,53 @@
+package org.carrel.config;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.carrel.domain.app.Audience;
+import org.carrel.domain.machine.Resources;
+import org.carrel.domain.publish.PublishingRules;
+import org.carrel.domain.user.UserId;
+
+/// Reads the section `publishing`.
+final class PublishingReader {
+    private static final Pattern REPOSITORY = Pattern.compile("(https?://[^@\\s/]+|file://)(/\\S*)?");
+
+    private PublishingReader() {}
+
+    static PublishingRules read(SectionReader section) {
+        PublishingRules usual = PublishingRules.USUAL;
+        Audience publishers = new Audience(
+                Set.copyOf(section.list("users", UserId::new).orElse(List.of())),
+                section.list("groups", AppReader::group)
+                        .map(Set::copyOf)
+                        .orElse(usual.publishers().groups()));
+        long memory =
+                section.bytes("memory", 16L << 20, 1L << 50, usual.demand().memoryBytes());
+        Optional<Long> limit =
+                section.value("memory-limit", word -> word.equals("unlimited") ? 0L : Quantities.bytes(word));
+        if (limit.filter(it -> it > 0 && it < memory).isPresent())
+            section.error("memory-limit", "must be at least memory (" + Quantities.words(memory) + ")");
+        PublishingRules rules = new PublishingRules(
+                publishers,
+                new Resources(usual.demand().cpuMillis(), memory),
+                limit,
+                section.duration("start-timeout", Duration.ofSeconds(1), Duration.ofHours(1), usual.startTimeout()),
+                section.bytes("size", 1L << 20, PublishingRules.SIZE_MOST, usual.sizeBytes()),
+                section.duration("build-timeout", Duration.ofSeconds(10), Duration.ofDays(1), usual.buildTimeout()),
+                section.bytes("build-memory", 128L << 20, 1L << 50, usual.buildMemoryBytes()),
+                section.value("cran", PublishingReader::repository),
+                section.value("pypi", PublishingReader::repository));
+        section.done();
+        return rules;
+    }
+
+    /// Publishers' code runs where the address is used, so it can't hold a password.
+    private static String repository(String text) {
+        String address = text.startsWith("/") ? "file://" + text : text;
+        if (!REPOSITORY.matcher(address).matches())
+            throw new IllegalArgumentException("must be an address without name and password, or an absolute path");
+        return address.replaceFirst("/+$", "");
+    }
+}

@@ -1,0 +1,22 @@
+package org.carrel.domain.publish;
+
+import static org.carrel.domain.Require.require;
+
+import java.util.Map;
+
+/// What a build has made of a bundle: all that any machine needs to run it.
+/// @param files    the archive of the app's directory
+/// @param packages the list of its `InstalledPackage`s
+/// @param runtime  what it is started with, in the toolchain's words; at most 16
+public record Release(Digest files, Digest packages, Map<String, String> runtime) {
+    public Release {
+        runtime = Map.copyOf(runtime);
+        require(runtime.size() <= 16, "a release says too much of its runtime");
+        require(runtime.values().stream().allMatch(it -> it.length() <= 1024), "a release's runtime is too long");
+    }
+
+    /// The same for the same files and packages, and as hard to guess as they are.
+    public String name() {
+        return files.value().substring(0, 32) + "-" + packages.value().substring(0, 16);
+    }
+}

@@ -1,0 +1,154 @@
+package org.carrel.publish;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.publish.Digest;
+import org.carrel.domain.publish.PublishedApp;
+import org.carrel.port.Nodes;
+import org.carrel.port.OtherNode;
+import org.carrel.port.PublishDesk;
+import org.carrel.port.PublishRefusal;
+import org.carrel.port.View;
+import org.carrel.port.Views;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The nodes of the cluster, as publishing needs them. Published apps are offered before the cluster is there; until
+/// `join` this node is alone.
+public final class OtherDesks {
+    private static final Duration TELL_PATIENCE = Duration.ofSeconds(2);
+    private static final Duration HINT_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration LOOK_EVERY = Duration.ofMillis(100);
+    private static final Logger log = LoggerFactory.getLogger(OtherDesks.class);
+
+    private volatile Supplier<View> view = () -> View.EMPTY;
+    private volatile Nodes nodes = name -> {
+        throw new IOException("this node has just started");
+    };
+
+    public void join(Views views, Nodes all) {
+        nodes = all;
+        view = views::current;
+    }
+
+    View view() {
+        return view.get();
+    }
+
+    /// @param name this node's too
+    PublishDesk at(NodeName name) throws IOException, InterruptedException {
+        long until = System.nanoTime() + HINT_PATIENCE.toNanos();
+        while (isNew(name) && System.nanoTime() - until < 0) Thread.sleep(LOOK_EVERY);
+        return nodes.at(name).publishing();
+    }
+
+    /// For a moment after either has joined, a member hasn't said where its door is.
+    private boolean isNew(NodeName name) {
+        OtherNode node = view().others().get(name);
+        return node != null && node.hint().isEmpty() && node.state() != OtherNode.State.UNREACHABLE;
+    }
+
+    /// Those that aren't known to be silent, in an order by lot.
+    List<OtherNode> answering() {
+        List<OtherNode> others = new ArrayList<>(view().others().values());
+        others.removeIf(node -> node.state() == OtherNode.State.UNREACHABLE);
+        Collections.shuffle(others);
+        return others;
+    }
+
+    boolean isUnreachable(NodeName name) {
+        OtherNode node = view().others().get(name);
+        return node != null && node.state() == OtherNode.State.UNREACHABLE;
+    }
+
+    /// A client's next request may come to any gateway. Who doesn't hear it now asks for it later.
+    void tell(PublishedApp app) throws InterruptedException {
+        List<Thread> telling = answering().stream()
+                .map(node -> Thread.ofVirtual().name("publish-tell").start(() -> tell(node.name(), app)))
+                .toList();
+        long until = System.nanoTime() + TELL_PATIENCE.toNanos();
+        for (Thread one : telling) one.join(Duration.ofNanos(until - System.nanoTime()));
+    }
+
+    private void tell(NodeName node, PublishedApp app) {
+        try {
+            at(node).learn(app);
+        } catch (IOException unheard) {
+            log.info("published app not told node={} app={} cause=\"{}\"", node, app.app(), unheard.getMessage());
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Gets an archive from whoever has it, where it isn't here.
+    void fetch(Digest digest, ArchiveStore into) throws IOException, InterruptedException {
+        String why = "no machine that answers has them";
+        for (OtherNode node : answering()) {
+            if (into.has(digest)) return;
+            try {
+                PublishDesk desk = at(node.name());
+                Optional<byte[]> first = desk.piece(digest, 0);
+                if (first.isPresent()
+                        && !into.copy(new Pieces(desk, digest, first.get())).equals(digest))
+                    why = "those of " + node.name() + " are damaged";
+            } catch (InterruptedIOException closing) {
+                throw new InterruptedException("while an archive was fetched");
+            } catch (IOException unheard) {
+                log.info("archive not fetched node={} cause=\"{}\"", node.name(), unheard.getMessage());
+            } catch (PublishRefusal refused) {
+                why = refused.sentence();
+            }
+        }
+        if (!into.has(digest)) throw new IOException("its files can't be fetched: " + why);
+    }
+
+    /// An archive of another node, read piece by piece.
+    private static final class Pieces extends InputStream {
+        private final PublishDesk desk;
+        private final Digest digest;
+        private ByteArrayInputStream piece;
+        private long fetched;
+        private boolean isLast;
+
+        Pieces(PublishDesk desk, Digest digest, byte[] first) {
+            this.desk = desk;
+            this.digest = digest;
+            this.piece = take(first);
+        }
+
+        private ByteArrayInputStream take(byte[] bytes) {
+            fetched += bytes.length;
+            isLast = bytes.length < PublishDesk.PIECE;
+            return new ByteArrayInputStream(bytes);
+        }
+
+        private InputStream present() throws IOException {
+            try {
+                if (piece.available() == 0 && !isLast)
+                    piece = take(desk.piece(digest, fetched).orElseThrow(() -> new IOException("it is gone there")));
+                return piece;
+            } catch (InterruptedException closing) {
+                throw new InterruptedIOException();
+            }
+        }
+
+        @Override
+        public int read() throws IOException {
+            return present().read();
+        }
+
+        @Override
+        public int read(byte[] into, int offset, int length) throws IOException {
+            return present().read(into, offset, length);
+        }
+    }
+}

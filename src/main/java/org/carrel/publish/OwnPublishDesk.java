@@ -1,0 +1,46 @@
+package org.carrel.publish;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import org.carrel.domain.publish.Deployment;
+import org.carrel.domain.publish.Digest;
+import org.carrel.domain.publish.PublishedApp;
+import org.carrel.domain.publish.Release;
+import org.carrel.port.News;
+import org.carrel.port.PublishDesk;
+
+/// What this node answers of publishing, whoever asks.
+public record OwnPublishDesk(PublishedBook book, ArchiveStore archives, ReleaseKeeper keeper, Builds builds)
+        implements PublishDesk {
+
+    @Override
+    public void learn(PublishedApp app) throws IOException {
+        book.learn(app);
+    }
+
+    @Override
+    public News<PublishedApp> changes(String run, long position, Duration wait) throws InterruptedException {
+        return book.changes(run, position, wait);
+    }
+
+    @Override
+    public Optional<String> build(PublishedApp app, Deployment deployment) throws InterruptedException {
+        return builds.begin(app, deployment);
+    }
+
+    @Override
+    public Optional<BuildStatus> status(String deployment, int first, Duration wait) throws InterruptedException {
+        return builds.status(deployment, first, wait);
+    }
+
+    @Override
+    public Optional<byte[]> piece(Digest archive, long offset) throws IOException {
+        return archives.piece(archive, offset);
+    }
+
+    @Override
+    public boolean hold(Release release) throws IOException, InterruptedException {
+        return keeper.hold(release, WAIT_MOST);
+    }
+}

@@ -1,0 +1,364 @@
+package org.carrel.publish;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.carrel.domain.app.SecretValue;
+import org.carrel.domain.publish.AppNames;
+import org.carrel.domain.publish.AppVersion;
+import org.carrel.domain.publish.Deployment;
+import org.carrel.domain.publish.Permissions;
+import org.carrel.domain.publish.PublishedApp;
+import org.carrel.domain.publish.PublishingRules;
+import org.carrel.domain.publish.Requirements;
+import org.carrel.domain.publish.VersionHistory;
+import org.carrel.domain.session.End;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.UserId;
+import org.carrel.port.Audit;
+import org.carrel.port.PublishDesk;
+import org.carrel.port.PublishRefusal;
+import org.carrel.port.Publishing;
+import org.carrel.port.Sessions;
+
+/// Who may do what to a published app. Its owners may all, as long as they may publish; administrators all but put code
+/// or variables into it. There are at most `MOST` apps, and `MOST_OF_ONE` of one publisher.
+public final class PublishedApps implements Publishing {
+    static final int MOST = 500;
+    static final int MOST_OF_ONE = 100;
+
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private final Parts parts;
+    private final PublishedBook book;
+
+    /// @param sessions of the whole cluster
+    /// @param isHeard  whether other nodes believe this one
+    /// @param pathMode no session has an origin of its own
+    public record Parts(
+            SharedBook shared,
+            PublishedCatalog catalog,
+            ArchiveStore archives,
+            Toolchain toolchain,
+            Deployments deployments,
+            Sessions sessions,
+            PublishingRules rules,
+            BooleanSupplier isHeard,
+            boolean pathMode,
+            Audit audit,
+            InstantSource time) {}
+
+    public PublishedApps(Parts parts) {
+        this.parts = parts;
+        this.book = parts.shared().book();
+    }
+
+    @Override
+    public boolean mayPublish(Principal who) {
+        return parts.rules().mayPublish(who);
+    }
+
+    @Override
+    public void requirePublisher(Principal who) throws PublishRefusal {
+        if (mayPublish(who)) return;
+        String how = parts.rules().publishers().groups().stream()
+                .sorted()
+                .findFirst()
+                .map(group -> "add you to the group " + group)
+                .orElse("name you in publishing.users");
+        throw new PublishRefusal(403, who.user() + " may not publish here; ask an administrator to " + how);
+    }
+
+    @Override
+    public long mostBytes() {
+        return parts.rules().sizeBytes();
+    }
+
+    @Override
+    public boolean isPathMode() {
+        return parts.pathMode();
+    }
+
+    @Override
+    public List<PublishedApp> managed(Principal who) {
+        return book.all().stream()
+                .filter(app -> who.isAdmin() || app.owners().contains(who.user()))
+                .toList();
+    }
+
+    @Override
+    public PublishedApp find(Principal who, String name) throws PublishRefusal {
+        return parts.shared()
+                .awaited(() -> named(managed(who), name))
+                .orElseThrow(() -> new PublishRefusal(404, "there is no such app, or you aren't among its owners"));
+    }
+
+    private static Optional<PublishedApp> named(List<PublishedApp> apps, String name) {
+        return Stream.<Function<PublishedApp, String>>of(
+                        PublishedApp::guid,
+                        app -> Integer.toString(app.id()),
+                        app -> app.app().value())
+                .flatMap(called -> apps.stream().filter(app -> called.apply(app).equals(name)))
+                .findFirst();
+    }
+
+    @Override
+    public Optional<PublishedApp> byGuid(String guid) {
+        return book.find(guid);
+    }
+
+    private PublishedApp changeable(Asker asker, String name) throws PublishRefusal {
+        PublishedApp app = find(asker.who(), name);
+        requireHeard();
+        // root at the node's own socket administers, and is in no group
+        if (!asker.who().isAdmin()) requirePublisher(asker.who());
+        return app;
+    }
+
+    /// Who gives it code or variables can read those it has.
+    private PublishedApp owned(Asker asker, String name) throws PublishRefusal {
+        PublishedApp app = changeable(asker, name);
+        if (app.owners().contains(asker.who().user())) return app;
+        throw new PublishRefusal(403, "only its owners may do that; the app's page can make you one");
+    }
+
+    private void requireHeard() throws PublishRefusal {
+        if (!parts.isHeard().getAsBoolean())
+            throw new PublishRefusal(409, "this machine serves no users; publish to one that does");
+    }
+
+    @Override
+    public PublishedApp create(Asker asker, String name, String title) throws PublishRefusal, InterruptedException {
+        requirePublisher(asker.who());
+        requireHeard();
+        UserId publisher = asker.who().person();
+        PublishedApp made;
+        synchronized (this) {
+            List<PublishedApp> all = book.all();
+            if (all.stream().filter(app -> app.publisher().equals(publisher)).count() >= MOST_OF_ONE)
+                throw new PublishRefusal(
+                        409, "you have published " + MOST_OF_ONE + " apps; delete one that nobody needs");
+            if (all.size() >= MOST)
+                throw new PublishRefusal(
+                        409, "there are " + MOST + " published apps; ask an administrator to delete some");
+            String guid = UUID.randomUUID().toString();
+            PublishedApp app = PublishedApp.of(guid, newId(), publisher, names(guid, publisher, name, title), now());
+            made = parts.shared().change(app, known -> known);
+        }
+        note(asker, Audit.What.PUBLISHED_CHANGED, made, "change", "made");
+        return made;
+    }
+
+    private AppNames names(String guid, UserId asker, String name, String title) throws PublishRefusal {
+        if (!name.isEmpty()
+                && book.all().stream()
+                        .filter(app -> !app.guid().equals(guid) && app.owners().contains(asker))
+                        .anyMatch(app -> app.names().value().name().equals(name)))
+            throw new PublishRefusal(409, "you have an app of this name; publish to that one, or choose another name");
+        try {
+            return AppNames.of(name, title, parts.catalog().taken(guid, asker));
+        } catch (IllegalArgumentException senseless) {
+            throw new PublishRefusal(400, String.valueOf(senseless.getMessage()));
+        }
+    }
+
+    /// Nine digits, which R holds as an integer; not ending in 0, since it would write 1e+08.
+    private static int newId() {
+        return RANDOM.nextInt(10_000_000, 100_000_000) * 10 + RANDOM.nextInt(1, 10);
+    }
+
+    @Override
+    public PublishedApp rename(Asker asker, String app, String name, String title)
+            throws PublishRefusal, InterruptedException {
+        PublishedApp found = changeable(asker, app);
+        AppNames old = found.names().value();
+        String next = name.isEmpty() ? old.name() : name;
+        // two of one name come of being made an owner, and keep nobody from publishing
+        names(found.guid(), asker.who().person(), next.equals(old.name()) ? "" : next, title);
+        String shown = title.isEmpty() ? old.title() : title;
+        AppNames names = found.history().deployments().isEmpty()
+                ? AppNames.of(next, shown, parts.catalog().taken(found.guid(), found.publisher()))
+                : new AppNames(next, shown, old.app());
+        if (names.equals(old)) return found;
+        PublishedApp changed = parts.shared().change(found, known -> known.named(names, now()));
+        note(asker, Audit.What.PUBLISHED_CHANGED, changed, "title", names.shown());
+        return changed;
+    }
+
+    @Override
+    public PublishedApp setVariables(Asker asker, String app, Map<String, Optional<SecretValue>> changes)
+            throws PublishRefusal, InterruptedException {
+        PublishedApp found = owned(asker, app);
+        PublishedApp changed = parts.shared().change(found, known -> known.setting(changes, now()));
+        if (!changed.variables().equals(found.variables()))
+            note(
+                    asker,
+                    Audit.What.PUBLISHED_CHANGED,
+                    changed,
+                    "variables",
+                    String.join(" ", new TreeSet<>(changes.keySet())));
+        return changed;
+    }
+
+    @Override
+    public PublishedApp permit(Asker asker, PublishedApp seen, Permissions wanted)
+            throws PublishRefusal, InterruptedException {
+        PublishedApp changed = parts.shared()
+                .change(
+                        changeable(asker, seen.guid()),
+                        known -> known.permitting(
+                                known.permissions()
+                                        .value()
+                                        .changed(seen.permissions().value(), wanted),
+                                now()));
+        Permissions permissions = changed.permissions().value();
+        String viewers = permissions.everybody()
+                ? "everybody"
+                : "users " + new TreeSet<>(permissions.users()) + ", groups " + new TreeSet<>(permissions.groups());
+        note(
+                asker,
+                Audit.What.PUBLISHED_CHANGED,
+                changed,
+                "audience",
+                "owners " + new TreeSet<>(permissions.owners()) + ", " + viewers);
+        return changed;
+    }
+
+    @Override
+    public PublishedApp trust(Asker asker, String app, boolean trusted) throws PublishRefusal, InterruptedException {
+        PublishedApp found = changeable(asker, app);
+        if (!asker.who().isAdmin()) throw new PublishRefusal(403, "only an administrator can trust an app");
+        PublishedApp changed = parts.shared().change(found, known -> known.trusting(trusted, now()));
+        note(asker, Audit.What.PUBLISHED_CHANGED, changed, "trusted", trusted);
+        return changed;
+    }
+
+    @Override
+    public void delete(Asker asker, String app) throws PublishRefusal, InterruptedException {
+        PublishedApp found = changeable(asker, app);
+        boolean hadSessions = parts.catalog().hasItsName(found);
+        parts.shared().change(found, PublishedApp::delete);
+        note(
+                asker,
+                Audit.What.PUBLISHED_DELETED,
+                found,
+                "title",
+                found.names().value().shown());
+        if (!hadSessions) return;
+        End because = End.Stopped.saying(asker.who().user().value(), "the app was deleted");
+        for (Session session : parts.shared().others().view().withinReach().toList())
+            if (session.app().equals(found.app()) && session.state().isLive())
+                parts.sessions().stop(session.id(), because);
+    }
+
+    @Override
+    public AppVersion upload(Asker asker, String app, InputStream bundle)
+            throws PublishRefusal, IOException, InterruptedException {
+        PublishedApp found = owned(asker, app);
+        ArchiveStore.Stored<Requirements> stored = parts.archives().put(bundle, this::inspect);
+        int id = newId();
+        PublishedApp changed = parts.shared()
+                .change(
+                        found,
+                        known -> known.with(known.history()
+                                .with(new AppVersion(
+                                        id,
+                                        known.history().nextNumber(),
+                                        asker.who().person(),
+                                        now(),
+                                        stored.digest(),
+                                        stored.bytes(),
+                                        stored.checked(),
+                                        Optional.empty()))));
+        AppVersion version =
+                changed.history().version(id).orElseThrow(() -> new PublishRefusal(404, "the app was deleted"));
+        note(asker, Audit.What.PUBLISHED_CHANGED, changed, "uploaded", version.number());
+        return version;
+    }
+
+    private Requirements inspect(Path bundle) throws PublishRefusal {
+        return parts.toolchain()
+                .inspect(BundleArchive.check(bundle, mostBytes())
+                        .manifest()
+                        .orElseThrow(() -> new PublishRefusal(400, "the bundle has no manifest.json at its top")));
+    }
+
+    @Override
+    public Deployment deploy(Asker asker, String app, OptionalInt version, boolean activates)
+            throws PublishRefusal, InterruptedException {
+        PublishedApp named = changeable(asker, app);
+        PublishedApp found = parts.shared()
+                .awaited(() -> book.find(named.guid())
+                        .filter(it -> version.isEmpty()
+                                || it.history().version(version.getAsInt()).isPresent()))
+                .orElse(named);
+        AppVersion wanted = (version.isPresent()
+                        ? found.history().version(version.getAsInt())
+                        : found.history().versions().stream().findFirst())
+                .orElseThrow(() -> new PublishRefusal(
+                        404, "the app has no such version; the newest " + VersionHistory.VERSIONS_KEPT + " are kept"));
+        if (!parts.catalog().hasItsName(found)) found = parts.shared().change(found, this::readdressed);
+        Deployment deployment =
+                parts.deployments().begin(found, wanted, asker.who().person(), activates);
+        note(asker, Audit.What.PUBLISHED_DEPLOYED, found, activates ? "version" : "preview", wanted.number());
+        return deployment;
+    }
+
+    /// The settings have taken its name, or another app that was made at the same moment.
+    private PublishedApp readdressed(PublishedApp app) {
+        AppNames old = app.names().value();
+        return app.named(
+                AppNames.of(old.name(), old.title(), parts.catalog().taken(app.guid(), app.publisher())), now());
+    }
+
+    @Override
+    public Task await(Principal who, String deployment, int first, Duration wait)
+            throws PublishRefusal, InterruptedException {
+        return task(who, deployment, first, wait, true);
+    }
+
+    @Override
+    public Task watch(Principal who, String deployment, int first, Duration wait)
+            throws PublishRefusal, InterruptedException {
+        return task(who, deployment, first, wait, false);
+    }
+
+    private Task task(Principal who, String id, int first, Duration wait, boolean isClient)
+            throws PublishRefusal, InterruptedException {
+        requireHeard();
+        Duration bounded = wait.compareTo(PublishDesk.WAIT_MOST) < 0 ? wait : PublishDesk.WAIT_MOST;
+        PublishedApp app = parts.shared()
+                .awaited(() -> managed(who).stream()
+                        .filter(it -> it.history().deployment(id).isPresent())
+                        .findFirst())
+                .orElseThrow(() -> new PublishRefusal(404, "there is no such deployment, or its app was deleted"));
+        return parts.deployments()
+                .task(app, app.history().deployment(id).orElseThrow(), Math.max(first, 0), bounded, isClient);
+    }
+
+    private Instant now() {
+        return parts.time().instant();
+    }
+
+    private void note(Asker asker, Audit.What what, PublishedApp app, String name, Object value) {
+        parts.audit()
+                .note(Audit.Entry.of(what, asker.who().user(), Audit.Entry.OK)
+                        .with("app", app.app())
+                        .with(name, value)
+                        .asked(asker.head()));
+    }
+}

@@ -1,0 +1,278 @@
+package org.carrel.publish;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.carrel.domain.app.App;
+import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Audience;
+import org.carrel.domain.app.Launching;
+import org.carrel.domain.app.MachineApp;
+import org.carrel.domain.app.Published;
+import org.carrel.domain.idle.IdlePolicy;
+import org.carrel.domain.machine.Resources;
+import org.carrel.domain.publish.AppVersion;
+import org.carrel.domain.publish.Deployment;
+import org.carrel.domain.publish.LogReaders;
+import org.carrel.domain.publish.PublishedApp;
+import org.carrel.domain.publish.PublishingRules;
+import org.carrel.domain.publish.Release;
+import org.carrel.domain.quota.Allowance;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.UserId;
+import org.carrel.port.AppCatalog;
+import org.carrel.port.PathModeRule;
+
+/// The apps of the settings, and behind them the published ones, each as its live version. Two names of sessions mean
+/// another version: `version-3` for its owners' previews, and that of a trial. An app of the settings wins over a
+/// published one of its name.
+///
+/// What keeps a published app from running on this machine is said only of a session that is to begin here: another
+/// machine may run it.
+public final class PublishedCatalog implements AppCatalog, PathModeRule {
+    private static final String TRIAL = "trial-";
+    private static final Pattern PREVIEW = Pattern.compile(AppVersion.PREVIEW + "[0-9]+");
+
+    private final Parts parts;
+    private final Map<SessionKey, Trial> trials = new ConcurrentHashMap<>();
+    private volatile Offer offer = new Offer(-1, Map.of(), Map.of());
+    private volatile Names names = new Names(Set.of(), offer, Set.of());
+
+    /// @param groups   of a user, now; never blocks
+    /// @param pathMode no session has an origin of its own
+    public record Parts(
+            AppCatalog ofSettings,
+            PublishedBook book,
+            ReleaseFiles files,
+            ReleaseKeeper keeper,
+            Toolchain toolchain,
+            PublishingRules rules,
+            Function<Owner, Set<String>> groups,
+            boolean pathMode) {}
+
+    /// Made anew when the book has changed.
+    /// @param claims whose each name is: the oldest that isn't deleted, else one that is
+    private record Offer(long position, Map<AppId, PublishedApp> claims, Map<AppId, Entry> entries) {}
+
+    /// Made anew when the settings or the book have changed.
+    private record Names(Set<AppId> ofSettings, Offer offer, Set<AppId> all) {}
+
+    private record Trial(PublishedApp app, Release release) {}
+
+    public PublishedCatalog(Parts parts) {
+        this.parts = parts;
+    }
+
+    private Offer offer() {
+        long position = parts.book().position();
+        if (offer.position() == position) return offer;
+        Map<AppId, PublishedApp> claims = new LinkedHashMap<>();
+        for (PublishedApp app : parts.book().withDeleted())
+            claims.merge(app.app(), app, (older, newer) -> older.deleted() ? newer : older);
+        Map<AppId, Entry> entries = new LinkedHashMap<>();
+        claims.forEach((id, app) ->
+                usual(app).ifPresent(release -> entries.put(id, new Entry(app(app, release), Optional.empty()))));
+        Offer made = new Offer(position, claims, entries);
+        offer = made;
+        return made;
+    }
+
+    /// Its owners see the newest until one is live.
+    private static Optional<Release> usual(PublishedApp app) {
+        return app.history().live().or(() -> app.history().built().findFirst()).flatMap(AppVersion::release);
+    }
+
+    private App app(PublishedApp app, Release release) {
+        Path directory = parts.files().app(release);
+        Toolchain.Command command =
+                parts.toolchain().command(release, directory, parts.files().library(release));
+        Resources usual = parts.rules().demand();
+        long memory = Math.min(usual.memoryBytes(), command.memoryBytes().orElse(Long.MAX_VALUE));
+        Launching launching = Launching.ORDINARY
+                .withMemoryLimit(parts.rules().memoryLimit().orElse(usual.memoryBytes()))
+                .of(new Published(app.guid(), release.name(), app.variables().values()));
+        return new App(
+                        app.app(),
+                        command.kind(),
+                        app.names().value().shown(),
+                        "",
+                        Optional.of(directory.toString()),
+                        command.words(),
+                        command.environment(),
+                        new Resources(usual.cpuMillis(), memory),
+                        app.audience(parts.pathMode()),
+                        IdlePolicy.DEFAULT,
+                        parts.rules().startTimeout())
+                .launched(launching);
+    }
+
+    private Set<AppId> ofSettings() {
+        return Stream.concat(
+                        parts.ofSettings().ids().stream(), machines().stream().map(MachineApp::id))
+                .collect(Collectors.toSet());
+    }
+
+    private boolean isOfSettings(AppId id) {
+        return parts.ofSettings().ids().contains(id)
+                || machines().stream().anyMatch(it -> it.id().equals(id));
+    }
+
+    /// Names that this app can't have: links to a deleted one of somebody else's must lead nowhere.
+    Set<AppId> taken(String guid, UserId publisher) {
+        Set<AppId> taken = new HashSet<>(ofSettings());
+        offer().claims().forEach((id, app) -> {
+            if (!app.guid().equals(guid) && !(app.deleted() && app.owners().contains(publisher))) taken.add(id);
+        });
+        return taken;
+    }
+
+    /// Whether sessions of its name are its own.
+    boolean hasItsName(PublishedApp app) {
+        return claim(app.app()).filter(it -> it.guid().equals(app.guid())).isPresent();
+    }
+
+    /// Whether it is of a published app that was deleted.
+    boolean isOfDeleted(Session session) {
+        return claim(session.app())
+                .filter(app ->
+                        app.deleted() && app.created().isBefore(session.since().plusMillis(1)))
+                .isPresent();
+    }
+
+    private Optional<PublishedApp> claim(AppId id) {
+        return Optional.ofNullable(offer().claims().get(id)).filter(_ -> !isOfSettings(id));
+    }
+
+    @Override
+    public List<Entry> entries() {
+        Map<AppId, Entry> published = offer().entries();
+        if (published.isEmpty()) return parts.ofSettings().entries();
+        Set<AppId> taken = ofSettings();
+        return Stream.concat(
+                        parts.ofSettings().entries().stream(),
+                        published.values().stream()
+                                .filter(it -> !taken.contains(it.app().id())))
+                .toList();
+    }
+
+    @Override
+    public Set<AppId> ids() {
+        Set<AppId> ofSettings = parts.ofSettings().ids();
+        Offer published = offer();
+        Names known = names;
+        if (known.offer() == published && known.ofSettings().equals(ofSettings)) return known.all();
+        Set<AppId> all = new HashSet<>(ofSettings);
+        all.addAll(published.entries().keySet());
+        Names made = new Names(ofSettings, published, Collections.unmodifiableSet(all));
+        names = made;
+        return made.all();
+    }
+
+    @Override
+    public Optional<Entry> find(AppId id) {
+        return parts.ofSettings()
+                .find(id)
+                .or(() -> claim(id).map(_ -> offer().entries().get(id)));
+    }
+
+    @Override
+    public Optional<Entry> find(SessionKey key) {
+        Trial trial = trials.get(key);
+        if (trial != null) return Optional.of(new Entry(app(trial.app(), trial.release()), Optional.empty()));
+        Optional<PublishedApp> published = claim(key.app());
+        if (published.isEmpty()) return parts.ofSettings().find(key);
+        PublishedApp app = published.get();
+        if (!PREVIEW.matcher(key.name()).matches()) return usual(app).map(release -> here(app, release));
+        if (!app.owners().contains(key.owner())
+                && !parts.groups().apply(key.owner()).contains(Audience.ADMINISTRATORS))
+            return hindered(key, "only its owners may choose a version; open the app from the portal");
+        return app.history()
+                .built()
+                .filter(it -> it.previewName().equals(key.name()))
+                .findFirst()
+                .flatMap(AppVersion::release)
+                .map(release -> here(app, release))
+                .or(() -> hindered(key, "there is no such version, or it wasn't built; the app's page lists them"));
+    }
+
+    private Entry here(PublishedApp app, Release release) {
+        return new Entry(app(app, release), parts.keeper().obstacle(release));
+    }
+
+    private Optional<Entry> hindered(SessionKey key, String why) {
+        return find(key.app()).map(entry -> new Entry(entry.app(), Optional.of(why)));
+    }
+
+    /// Until `untry`, a session of the key begins with a release that isn't in the book.
+    SessionKey tryOut(PublishedApp app, Deployment deployment, Release release) {
+        SessionKey key = new SessionKey(deployment.by(), app.app(), TRIAL + deployment.id());
+        trials.put(key, new Trial(app, release));
+        return key;
+    }
+
+    static boolean isTrial(SessionKey key) {
+        return key.name().matches(TRIAL + "[0-9a-f]{16}");
+    }
+
+    void untry(SessionKey key) {
+        trials.remove(key);
+    }
+
+    @Override
+    public boolean awaitFiles(Published published, Duration wait) throws IOException, InterruptedException {
+        Release release = Stream.concat(
+                        trials.values().stream().map(Trial::release),
+                        parts.book().find(published.guid()).stream()
+                                .flatMap(app -> app.history().built())
+                                .flatMap(version -> version.release().stream()))
+                .filter(it -> it.name().equals(published.release()))
+                .findFirst()
+                .orElseThrow(() -> new IOException("this version of the app was deleted"));
+        return parts.keeper().awaitRunnable(release, wait);
+    }
+
+    @Override
+    public Optional<LogReaders> logReaders(Session session) {
+        return claim(session.app()).map(app -> LogReaders.of(app, session));
+    }
+
+    @Override
+    public boolean allows(AppId app, Owner user) {
+        PublishedApp published = offer().claims().get(app);
+        return published == null || published.mayShareOriginFor(user) || isOfSettings(app);
+    }
+
+    @Override
+    public List<MachineApp> machines() {
+        return parts.ofSettings().machines();
+    }
+
+    @Override
+    public Allowance allowance(App app, Owner user) {
+        return parts.ofSettings().allowance(app, user);
+    }
+
+    @Override
+    public Optional<String> countedWith(Owner user) {
+        return parts.ofSettings().countedWith(user);
+    }
+
+    @Override
+    public Optional<Logo> logo(AppId id) {
+        return parts.ofSettings().logo(id);
+    }
+}

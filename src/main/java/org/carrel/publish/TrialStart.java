@@ -1,0 +1,142 @@
+package org.carrel.publish;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.carrel.domain.publish.Deployment;
+import org.carrel.domain.publish.PublishedApp;
+import org.carrel.domain.publish.Release;
+import org.carrel.domain.session.End;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.SessionKey;
+import org.carrel.http.Feed;
+import org.carrel.http.RequestId;
+import org.carrel.port.Begun;
+import org.carrel.port.Progress;
+import org.carrel.port.PublishRefusal;
+import org.carrel.port.Sessions;
+import org.carrel.port.View;
+
+/// Starts a new release once, as any session of it would start: what doesn't answer never becomes a version that
+/// anybody gets.
+/// @param agent    of this node
+/// @param sessions likewise
+public record TrialStart(PublishedCatalog catalog, Agent agent, Sessions sessions, InstantSource time) {
+    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+    /// for room on a machine that is full
+    private static final Duration ROOM_PATIENCE = Duration.ofMinutes(5);
+    private static final End OVER = new End.Stopped("the trial of a new version");
+    private static final int LINES_MOST = 200;
+    private static final Pattern TELLING = Pattern.compile("^\\s*(Error|\\S*(Error|Exception)\\b)");
+    /// R quotes the line that it can't parse, and the mark in it is invisible.
+    private static final Pattern BYTE_ORDER_MARK =
+            Pattern.compile("([^/\\s]+):1:1: unexpected input\\n1: (\uFEFF|<U\\+FEFF>)");
+
+    /// Begins a session on this node, and on no other.
+    public interface Agent {
+        Begun begin(SessionKey key, RequestId once) throws InterruptedException;
+    }
+
+    /// Ends those of builds that an earlier program didn't finish.
+    /// @param view of this node alone, before any build
+    public void endLeft(View view) {
+        for (Session session : view.sessions().values())
+            if (session.state().isLive() && PublishedCatalog.isTrial(session.key()))
+                Thread.ofVirtual().name("trial-left").start(() -> {
+                    try {
+                        sessions.stop(session.id(), OVER);
+                    } catch (InterruptedException closing) {
+                        Thread.currentThread().interrupt();
+                    }
+                });
+    }
+
+    void run(PublishedApp app, Deployment deployment, Release release, BuildLog log)
+            throws PublishRefusal, InterruptedException {
+        SessionKey key = catalog.tryOut(app, deployment, release);
+        try {
+            SessionId id = begin(key, log);
+            try {
+                await(id, log);
+            } finally {
+                sessions.stop(id, OVER);
+            }
+        } finally {
+            catalog.untry(key);
+        }
+    }
+
+    private SessionId begin(SessionKey key, BuildLog log) throws PublishRefusal, InterruptedException {
+        Instant until = time.instant().plus(ROOM_PATIENCE);
+        for (int attempt = 0; ; attempt++) {
+            String why;
+            switch (agent.begin(key, new RequestId(key.name() + "-" + attempt))) {
+                case Begun.Granted(var session) -> {
+                    return session.id();
+                }
+                case Begun.Existing(var session) -> {
+                    return session.id();
+                }
+                case Begun.Impossible(var reason) -> throw untried(reason);
+                case Begun.Draining() -> throw untried("the machine that built it is being drained");
+                case Begun.Full(var shortage, var _) -> why = shortage;
+                case Begun.Waiting _, Begun.Limited _ -> why = "there is no room";
+            }
+            if (time.instant().isAfter(until)) throw untried(why);
+            if (attempt == 0) log.say("Waiting for room to try it: " + why);
+            Thread.sleep(LOOK_EVERY);
+        }
+    }
+
+    private static PublishRefusal untried(String why) {
+        return new PublishRefusal(
+                503, "it could not be tried: " + why + ". Publish again later; what is installed is kept");
+    }
+
+    /// A start has a deadline of its own.
+    private void await(SessionId id, BuildLog log) throws PublishRefusal, InterruptedException {
+        try (Feed<Progress> stages = sessions.watch(id)) {
+            while (!stages.ended()) {
+                Optional<Progress> progress = stages.next(LOOK_EVERY);
+                if (progress.isEmpty()) continue;
+                if (progress.get().stage() == Progress.Stage.READY) return;
+                if (progress.get().end().isPresent())
+                    throw failed(id, progress.get().end().get(), log);
+            }
+        }
+        throw untried("its session was lost");
+    }
+
+    private PublishRefusal failed(SessionId id, End end, BuildLog log) throws InterruptedException {
+        List<String> lines = sessions.log(id, LINES_MOST);
+        if (lines.isEmpty() && end instanceof End.Failed failed) lines = failed.lastLines();
+        lines.forEach(log::output);
+        return new PublishRefusal(400, "the app doesn't start: " + cause(lines).orElse(end.sentence()));
+    }
+
+    /// As R and Python say it: the last error, with the lines that R indents below it.
+    static Optional<String> cause(List<String> lines) {
+        Matcher marked = BYTE_ORDER_MARK.matcher(String.join("\n", lines));
+        if (marked.find())
+            return Optional.of(marked.group(1)
+                    + " begins with a byte order mark, which R can't read here; save it as UTF-8 without BOM");
+        for (int i = lines.size() - 1; i >= 0; i--)
+            if (TELLING.matcher(lines.get(i)).find())
+                return Optional.of(Stream.concat(
+                                Stream.of(lines.get(i)),
+                                lines.stream()
+                                        .skip(i + 1L)
+                                        .takeWhile(line -> line.startsWith(" "))
+                                        .limit(3))
+                        .map(String::strip)
+                        .collect(Collectors.joining(" ")));
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,183 @@
+package org.carrel.publish.build;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.carrel.domain.kind.KindId;
+import org.carrel.domain.publish.InstalledPackage;
+import org.carrel.domain.publish.PublishingRules;
+import org.carrel.domain.publish.Release;
+import org.carrel.domain.publish.Requirements;
+import org.carrel.launch.Errands;
+import org.carrel.launch.Launcher;
+import org.carrel.port.PublishRefusal;
+import org.carrel.publish.BuildSite;
+import org.carrel.publish.Toolchain;
+
+/// R and Python as this machine has them. Nothing is looked at before the first app is published or started.
+public final class LocalToolchain implements Toolchain {
+    /// with some dozens of connections
+    private static final long MEMORY_OF_PAGES = 32L << 20;
+
+    private final Launcher launcher;
+    private final Errands errands;
+    private final MachineTools machine;
+    private final ToolDirectory directory;
+    private final PublishingRules rules;
+    private final InstantSource time;
+
+    LocalToolchain(
+            Launcher launcher,
+            Errands errands,
+            MachineTools machine,
+            Path published,
+            PublishingRules rules,
+            InstantSource time) {
+        this.launcher = launcher;
+        this.errands = errands;
+        this.machine = machine;
+        this.directory = new ToolDirectory(published);
+        this.rules = rules;
+        this.time = time;
+    }
+
+    /// To be opened before the agent, which would wonder at jobs that an earlier program has left.
+    /// @param notes     where is noted what is under way
+    /// @param run       below which sockets lie
+    /// @param published Carrel's own, where others get to what they know the name of
+    public static LocalToolchain open(
+            Launcher launcher, Path notes, Path run, Path published, PublishingRules rules, InstantSource time)
+            throws IOException {
+        return new LocalToolchain(
+                launcher, Errands.open(launcher, notes, run), MachineTools.ofThisMachine(), published, rules, time);
+    }
+
+    @Override
+    public Requirements inspect(byte[] manifest) throws PublishRefusal {
+        return ClientManifest.read(manifest).summary();
+    }
+
+    @Override
+    public Optional<String> objection(Requirements requirements) throws InterruptedException {
+        try {
+            PublishedKind mode = PublishedKind.of(requirements.mode());
+            Map<Tool, String> said = Map.of(Tool.R, requirements.r(), Tool.PYTHON, requirements.python());
+            for (Tool tool : Tool.values()) {
+                String wish = said.getOrDefault(tool, "");
+                if (mode.needs(tool) || !wish.isEmpty()) machine.choose(tool, VersionWish.parse(wish));
+            }
+            if (mode.needsPandoc()) require("pandoc");
+            return Optional.empty();
+        } catch (PublishRefusal lacking) {
+            return Optional.of(lacking.sentence());
+        }
+    }
+
+    @Override
+    public Release build(BuildSite site) throws PublishRefusal, IOException, InterruptedException {
+        ClientManifest manifest =
+                ClientManifest.read(new BundleFiles(site.files().tree(site.bundle()))
+                        .bytes(ClientManifest.NAME)
+                        .orElse(new byte[0]));
+        Map<Tool, InstalledTool> tools = new EnumMap<>(Tool.class);
+        Map<Tool, Dotted> versions = new EnumMap<>(Tool.class);
+        for (Map.Entry<Tool, VersionWish> wish : manifest.tools().entrySet()) {
+            InstalledTool chosen = machine.choose(wish.getKey(), wish.getValue());
+            tools.put(chosen.tool(), chosen);
+            versions.put(chosen.tool(), chosen.version());
+            site.log().say(using(chosen, wish.getValue().madeWith()));
+        }
+        directory.furnish(versions, tools);
+        Workshop workshop = new Workshop(errands, launcher, directory, versions, site, rules, time);
+        return new ReleaseMaking(manifest, tools, MachineSystem.ofThisMachine(), workshop).run();
+    }
+
+    private static String using(InstalledTool chosen, String madeWith) {
+        boolean isNear = madeWith.isEmpty() || chosen.version().shares(2, new Dotted(madeWith));
+        return "Using " + chosen.tool() + " " + chosen.version()
+                + (isNear ? "." : ", the nearest here to the " + madeWith + " that the app was made with.");
+    }
+
+    /// Where there is none, what `command` names is there afterwards.
+    @Override
+    public Optional<String> obstacle(Release release, List<InstalledPackage> packages) throws InterruptedException {
+        Optional<ReleaseRuntime> known = ReleaseRuntime.of(release);
+        if (known.isEmpty()) return Optional.of("its kind is one of a newer Carrel; upgrade this machine");
+        ReleaseRuntime runtime = known.get();
+        try {
+            String system = MachineSystem.ofThisMachine().name();
+            if (!runtime.system().isEmpty() && !runtime.system().equals(system))
+                return Optional.of(
+                        "its packages are built for " + runtime.system() + ", and this machine is " + system);
+            if (runtime.mode().isPages()) require("perl");
+            else if (runtime.mode().needsPandoc()) require("pandoc");
+            Map<Tool, InstalledTool> tools = new EnumMap<>(Tool.class);
+            for (Map.Entry<Tool, Dotted> built : runtime.tools().entrySet()) {
+                Dotted version = built.getValue();
+                InstalledTool tool = machine.choose(built.getKey(), new VersionWish(version.text(), version.minor()));
+                requireOwn(packages, tool);
+                tools.put(tool.tool(), tool);
+            }
+            directory.furnish(runtime.tools(), tools);
+            return Optional.empty();
+        } catch (PublishRefusal lacking) {
+            return Optional.of(lacking.sentence());
+        } catch (IOException broken) {
+            return Optional.of("what starts it can't be written: " + broken.getMessage());
+        }
+    }
+
+    private void require(String program) throws PublishRefusal {
+        if (!machine.has(program))
+            throw new PublishRefusal(
+                    400, program + " is not installed; an administrator installs it with: apt-get install " + program);
+    }
+
+    /// In any version: an update of the machine must not end its apps.
+    private static void requireOwn(List<InstalledPackage> packages, InstalledTool tool) throws PublishRefusal {
+        boolean isR = tool.tool() == Tool.R;
+        Predicate<String> isThere =
+                isR ? name -> new RLibrary(tool).find(name).isPresent() : PythonLibrary.of(tool)::has;
+        List<String> lacking = packages.stream()
+                .filter(it -> it.archive().isEmpty() && it.name().startsWith(PythonPackages.PREFIX) != isR)
+                .map(it -> it.name().replace(PythonPackages.PREFIX, ""))
+                .filter(isThere.negate())
+                .toList();
+        if (lacking.isEmpty()) return;
+        throw new PublishRefusal(
+                400,
+                tool.tool() + " here lacks " + String.join(", ", lacking) + ", which the machine that built it has:"
+                        + " apt-get install "
+                        + lacking.stream()
+                                .map(isR ? RLibrary::debian : PythonLibrary::debian)
+                                .collect(Collectors.joining(" ")));
+    }
+
+    @Override
+    public Command command(Release release, Path app, Path library) {
+        // `obstacle` keeps what isn't known from starting
+        ReleaseRuntime runtime =
+                ReleaseRuntime.of(release).orElseGet(() -> new ReleaseRuntime(PublishedKind.PAGES, "", Map.of(), ""));
+        Map<String, String> environment = new HashMap<>(directory.environment(runtime.tools(), library));
+        environment.put("CARREL_ENTRY", runtime.entry());
+        PublishedKind.Serving serving = runtime.mode().serving();
+        if (serving.equals(PublishedKind.Serving.SHINY))
+            return new Command(new KindId("shiny"), List.of(), environment, OptionalLong.empty());
+        List<String> words = new ArrayList<>(serving.words());
+        words.add(1, directory.scripts().resolve(serving.script()).toString());
+        return new Command(
+                new KindId("web"),
+                words,
+                environment,
+                runtime.mode().isPages() ? OptionalLong.of(MEMORY_OF_PAGES) : OptionalLong.empty());
+    }
+}

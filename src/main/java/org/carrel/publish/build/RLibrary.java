@@ -1,0 +1,19 @@
+package org.carrel.publish.build;
+
+import java.util.Locale;
+import java.util.Optional;
+
+/// The packages that the machine has for one R.
+record RLibrary(InstalledTool r) {
+    Optional<RPackage> find(String name) {
+        return r.libraries().stream()
+                .flatMap(library -> Dcf.description(library.resolve(name)).stream())
+                .flatMap(description -> RPackage.described(description, new RPackage.Machine()).stream())
+                .findFirst();
+    }
+
+    /// Its name in Debian, where that has it.
+    static String debian(String name) {
+        return "r-cran-" + name.toLowerCase(Locale.ROOT);
+    }
+}

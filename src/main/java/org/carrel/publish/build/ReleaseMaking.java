@@ -1,0 +1,110 @@
+package org.carrel.publish.build;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.carrel.domain.publish.Digest;
+import org.carrel.domain.publish.InstalledPackage;
+import org.carrel.domain.publish.Release;
+import org.carrel.port.PublishRefusal;
+import org.carrel.port.ShinyFiles;
+
+/// From a bundle to its release: its packages, and then what is rendered with them.
+/// @param tools that were chosen for it
+record ReleaseMaking(ClientManifest manifest, Map<Tool, InstalledTool> tools, MachineSystem system, Workshop workshop) {
+    /// in what is rendered: the name of its first page
+    private static final String ENTRY = ".entry";
+
+    Release run() throws PublishRefusal, IOException, InterruptedException {
+        PublishedKind mode = manifest.mode();
+        Digest files = workshop.site().bundle();
+        String entry = filesOf(files).entry(mode, manifest.entry());
+        requireShinyFiles(filesOf(files));
+        List<InstalledPackage> packages = new ArrayList<>();
+        for (InstalledTool tool : tools.values()) packages.addAll(packages(tool));
+        List<Digest> archives =
+                packages.stream().flatMap(it -> it.archive().stream()).toList();
+        Optional<BuildStep> rendering = rendering(entry);
+        if (rendering.isPresent()) {
+            workshop.log().say("Rendering " + entry + ".");
+            files = render(rendering
+                    .get()
+                    .with(Map.of("CARREL_ENTRY", entry))
+                    .seeing(archives)
+                    .in(files, "."));
+            entry = firstPage(filesOf(files));
+        }
+        // pages need none of their packages, but other machines' caches get them by the list
+        Map<Tool, Dotted> needed = new EnumMap<>(Tool.class);
+        if (!mode.isPages()) needed.putAll(workshop.tools());
+        needed.remove(Tool.QUARTO);
+        String builtFor = mode.isPages() || archives.isEmpty() ? "" : system.name();
+        return new Release(
+                files, workshop.files().list(packages), new ReleaseRuntime(mode, entry, needed, builtFor).words());
+    }
+
+    /// Before an hour goes into packages.
+    private void requireShinyFiles(BundleFiles files) throws PublishRefusal {
+        if (!manifest.mode().serving().equals(PublishedKind.Serving.SHINY)) return;
+        ShinyFiles.Kind found = ShinyFiles.in(files.top()).kind();
+        if (found != ShinyFiles.Kind.CODE && found != ShinyFiles.Kind.DOCUMENT)
+            throw new PublishRefusal(400, "the top of the bundle holds neither " + ShinyFiles.WANTED + "; add it");
+    }
+
+    private List<InstalledPackage> packages(InstalledTool tool)
+            throws PublishRefusal, IOException, InterruptedException {
+        String builtFor =
+                system.name() + ", " + tool.tool() + " " + tool.version().minor();
+        List<String> also = manifest.mode().packages(tool.tool());
+        Digest bundle = workshop.site().bundle();
+        return switch (tool.tool()) {
+            case R -> {
+                RRepositories repositories = new RRepositories(workshop.rules().cran(), system.codename());
+                RLock lock = RLock.read(manifest, filesOf(bundle), repositories);
+                yield new RPackages(lock, new RJobs(new RLibrary(tool), workshop), builtFor, workshop.log())
+                        .provide(also);
+            }
+            case PYTHON ->
+                new PythonPackages(
+                                PythonLibrary.of(tool),
+                                workshop,
+                                builtFor,
+                                workshop.rules().pypi())
+                        .provide(bundle, manifest.requirements(), also);
+            case QUARTO -> List.of();
+        };
+    }
+
+    private Optional<BuildStep> rendering(String entry) {
+        String what = "rendering " + entry;
+        return switch (manifest.mode().rendering()) {
+            case NONE -> Optional.empty();
+            case RMARKDOWN -> Optional.of(BuildStep.of(what, "Rscript", "render.R"));
+            case QUARTO -> Optional.of(BuildStep.of(what, "sh", "render.sh", "quarto"));
+            case QUARTO_SHINY -> Optional.of(BuildStep.of(what, "sh", "render.sh", "quarto-shiny"));
+            case NOTEBOOK -> Optional.of(BuildStep.of(what, "sh", "render.sh", "notebook"));
+        };
+    }
+
+    private Digest render(BuildStep step) throws PublishRefusal, IOException, InterruptedException {
+        try {
+            return workshop.run(step.withSecrets());
+        } catch (JobFailure failed) {
+            throw failed.refusal();
+        }
+    }
+
+    private static String firstPage(BundleFiles rendered) throws PublishRefusal, IOException {
+        return rendered.bytes(ENTRY)
+                .map(bytes -> BundleFiles.text(bytes).strip())
+                .filter(rendered::has)
+                .orElseThrow(() -> new PublishRefusal(400, "rendering made no first page; a site needs an index"));
+    }
+
+    private BundleFiles filesOf(Digest archive) throws IOException {
+        return new BundleFiles(workshop.files().tree(archive));
+    }
+}

@@ -1,0 +1,127 @@
+package org.carrel.publish.build;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.carrel.file.AtomicFile;
+import org.carrel.file.WriteFault;
+import org.carrel.publish.ArchiveStore;
+
+/// What jobs and sessions are started by, at paths that are known without a look at the disk and that all may read.
+///
+/// | name | what |
+/// |---|---|
+/// | `scripts-<digest>/` | `resources/publish/`; those of another version of Carrel stay for its sessions |
+/// | `<tool>-<version>/` | links to the programs that stand for this version on this machine |
+final class ToolDirectory {
+    private static final String READABLE = "rwxr-xr-x";
+    private static final String PASSABLE = "rwx--x--x";
+
+    private final Path published;
+
+    /// Read when the first app is published or started.
+    private static final class Scripts {
+        static final SortedMap<String, String> TEXTS = read(
+                "job.sh",
+                "repository.R",
+                "look.R",
+                "install.R",
+                "install.py",
+                "profile.R",
+                "render.R",
+                "render.sh",
+                "serve.R",
+                "serve.py",
+                "pages.pl");
+        static final String NAME =
+                "scripts-" + ArchiveStore.digest(TEXTS.toString()).value().substring(0, 16);
+
+        private static SortedMap<String, String> read(String... names) {
+            SortedMap<String, String> texts = new TreeMap<>();
+            for (String name : names)
+                try (InputStream file = ToolDirectory.class.getResourceAsStream("/publish/" + name)) {
+                    if (file == null) throw new IllegalStateException("the program lacks its file " + name);
+                    texts.put(name, new String(file.readAllBytes(), StandardCharsets.UTF_8));
+                } catch (IOException broken) {
+                    throw new UncheckedIOException(broken);
+                }
+            return texts;
+        }
+    }
+
+    ToolDirectory(Path published) {
+        this.published = published;
+    }
+
+    Path scripts() {
+        return published.resolve("tools").resolve(Scripts.NAME);
+    }
+
+    private Path programs(Tool tool, Dotted version) {
+        return published.resolve("tools").resolve(tool.word() + "-" + version);
+    }
+
+    /// Makes what is missing.
+    /// @param tools by the versions they stand for
+    synchronized void furnish(Map<Tool, Dotted> versions, Map<Tool, InstalledTool> tools) throws IOException {
+        make(published, PASSABLE);
+        make(published.resolve("tools"), PASSABLE);
+        make(scripts(), READABLE);
+        for (Map.Entry<String, String> script : Scripts.TEXTS.entrySet()) {
+            Path file = scripts().resolve(script.getKey());
+            if (Files.notExists(file))
+                AtomicFile.replace(file, script.getValue().getBytes(StandardCharsets.UTF_8), "rw-r--r--");
+        }
+        for (InstalledTool found : tools.values()) {
+            Path directory =
+                    make(programs(found.tool(), versions.getOrDefault(found.tool(), found.version())), READABLE);
+            for (String name : found.tool().programs())
+                link(directory.resolve(name), found.program().resolveSibling(name));
+        }
+    }
+
+    private static Path make(Path directory, String mode) throws IOException {
+        WriteFault.permit(Files.createDirectories(directory), mode);
+        return directory;
+    }
+
+    private static void link(Path link, Path target) throws IOException {
+        if (Files.isSymbolicLink(link) && Files.readSymbolicLink(link).equals(target)) return;
+        Path fresh = link.resolveSibling(link.getFileName() + AtomicFile.UNFINISHED);
+        Files.deleteIfExists(fresh);
+        Files.move(Files.createSymbolicLink(fresh, target), link, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /// In which programs are these versions, and find the packages of this library before the machine's.
+    Map<String, String> environment(Map<Tool, Dotted> tools, Path library) {
+        Map<String, String> environment = new HashMap<>();
+        List<String> path = new ArrayList<>();
+        tools.forEach((tool, version) -> path.add(programs(tool, version).toString()));
+        path.addAll(MachineTools.PATH);
+        environment.put("PATH", String.join(":", path));
+        if (tools.containsKey(Tool.R)) {
+            environment.put("R_LIBS", library.toString());
+            environment.put("R_PROFILE_USER", scripts().resolve("profile.R").toString());
+        }
+        Dotted python = tools.get(Tool.PYTHON);
+        if (python != null) {
+            String program = programs(Tool.PYTHON, python).resolve("python3").toString();
+            environment.put(
+                    "PYTHONPATH", library.resolve(PythonPackages.DIRECTORY).toString());
+            environment.put("PYTHONUNBUFFERED", "1");
+            environment.put("RETICULATE_PYTHON", program);
+            environment.put("QUARTO_PYTHON", program);
+        }
+        return environment;
+    }
+}

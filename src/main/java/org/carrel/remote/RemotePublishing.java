@@ -1,0 +1,62 @@
+package org.carrel.remote;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import org.carrel.domain.publish.Deployment;
+import org.carrel.domain.publish.Digest;
+import org.carrel.domain.publish.PublishedApp;
+import org.carrel.domain.publish.Release;
+import org.carrel.port.News;
+import org.carrel.port.PublishDesk;
+
+/// Another node's part in publishing.
+record RemotePublishing(RemoteNode node) implements PublishDesk {
+    /// beyond what a call waits for by its own word
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    /// a disk or a network may be slow
+    private static final Duration PIECE_PATIENCE = Duration.ofSeconds(30);
+
+    @Override
+    public void learn(PublishedApp app) throws IOException, InterruptedException {
+        node.call(NodeCalls.PUBLISHED_LEARN, app, PATIENCE);
+    }
+
+    @Override
+    public News<PublishedApp> changes(String run, long position, Duration wait)
+            throws IOException, InterruptedException {
+        PublishWords.Changes told = node.call(
+                NodeCalls.PUBLISHED_CHANGES,
+                new PublishWords.AskChanges(run, position, wait.toMillis()),
+                wait.plus(PATIENCE));
+        return new News<>(told.run(), told.position(), told.apps());
+    }
+
+    @Override
+    public Optional<String> build(PublishedApp app, Deployment deployment) throws IOException, InterruptedException {
+        return node.call(NodeCalls.PUBLISHED_BUILD, new PublishWords.Build(app, deployment), PATIENCE)
+                .why();
+    }
+
+    @Override
+    public Optional<BuildStatus> status(String deployment, int first, Duration wait)
+            throws IOException, InterruptedException {
+        return node.call(
+                        NodeCalls.PUBLISHED_STATUS,
+                        new PublishWords.AskStatus(deployment, first, wait.toMillis()),
+                        wait.plus(PATIENCE))
+                .status();
+    }
+
+    @Override
+    public Optional<byte[]> piece(Digest archive, long offset) throws IOException, InterruptedException {
+        return node.call(NodeCalls.PUBLISHED_PIECE, new PublishWords.AskArchive(archive, offset), PIECE_PATIENCE)
+                .bytes();
+    }
+
+    @Override
+    public boolean hold(Release release) throws IOException, InterruptedException {
+        return node.call(NodeCalls.PUBLISHED_HOLD, release, WAIT_MOST.plus(PATIENCE))
+                .whole();
+    }
+}

@@ -1,0 +1,272 @@
+package org.carrel.rest;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.carrel.api.ApiWords;
+import org.carrel.api.Items;
+import org.carrel.api.PublishedDeployment;
+import org.carrel.api.PublishedDeploymentRequest;
+import org.carrel.api.PublishedInfo;
+import org.carrel.api.PublishedLog;
+import org.carrel.api.PublishedNamesRequest;
+import org.carrel.api.PublishedPermissionsRequest;
+import org.carrel.api.PublishedSummary;
+import org.carrel.api.PublishedTrustRequest;
+import org.carrel.api.PublishedVariablesRequest;
+import org.carrel.api.PublishedVersion;
+import org.carrel.domain.app.SecretValue;
+import org.carrel.domain.publish.AppVersion;
+import org.carrel.domain.publish.Deployment;
+import org.carrel.domain.publish.Permissions;
+import org.carrel.domain.publish.PublishedApp;
+import org.carrel.domain.publish.VersionHistory;
+import org.carrel.domain.user.UserId;
+import org.carrel.http.Answer;
+import org.carrel.port.PublishDesk;
+import org.carrel.port.PublishRefusal;
+import org.carrel.port.Publishing;
+import org.carrel.rest.Route.Access;
+import org.carrel.rest.Route.Parameter.Type;
+import org.carrel.rest.Route.Shape;
+import org.jspecify.annotations.Nullable;
+
+/// Published apps, for their owners and administrators; for others they don't exist. `{app}` is the GUID, or what the
+/// catalog calls it. `Publishing` decides who may what.
+final class PublishedResources {
+    private static final String ONE = ApiWords.PUBLISHED + "/{app}";
+    private static final String NONE = "no such app, or you aren't among its owners";
+    private static final String UNHEARD = "this machine serves no users";
+    private static final Shape APP = new Shape.Record(PublishedInfo.class);
+    /// of the users that a refusal names
+    private static final int NAMED_MOST = 10;
+
+    private final Publishing publishing;
+    private final PublishedMapper mapper;
+    private final Predicate<UserId> people;
+
+    @FunctionalInterface
+    private interface Refusable {
+        Answer answer(ApiCall call) throws PublishRefusal, IOException, InterruptedException;
+    }
+
+    /// @param people whether somebody of that name may sign in
+    PublishedResources(Publishing publishing, PublishedMapper mapper, Predicate<UserId> people) {
+        this.publishing = publishing;
+        this.mapper = mapper;
+        this.people = people;
+    }
+
+    List<Route> routes() {
+        return List.of(
+                Route.get(
+                                ApiWords.PUBLISHED,
+                                "listPublished",
+                                "The published apps that you own; for administrators all")
+                        .to(Access.USE_OR_PUBLISH)
+                        .answers(200, new Shape.ListOf(PublishedSummary.class), "the oldest first")
+                        .by(this::list),
+                Route.post(ApiWords.PUBLISHED, "createPublished", "Make an app that is yours alone, and has no version")
+                        .to(Access.PUBLISH)
+                        .takes(PublishedNamesRequest.class)
+                        .answers(201, APP, "the app")
+                        .fails(409, "you own one of this name, there are too many, or " + UNHEARD)
+                        .by(refusing(this::create)),
+                Route.get(ONE, "showPublished", "A published app with its versions")
+                        .to(Access.USE_OR_PUBLISH)
+                        .answers(200, APP, "the app")
+                        .fails(404, NONE)
+                        .by(refusing(call -> answer(named(call)))),
+                changing(Route.delete(ONE, "deletePublished", "Delete an app for good; its sessions end"))
+                        .answers(204, new Shape.Nothing(), "it is gone, with its versions and variables")
+                        .by(refusing(this::delete)),
+                changing(Route.post(ONE + "/versions", "uploadVersion", "Upload a tar.gz with a manifest.json"))
+                        .takesFile("application/gzip")
+                        .answers(201, new Shape.Record(PublishedVersion.class), "it is kept; a deployment builds it")
+                        .fails(413, "it is larger than publishing.size")
+                        .fails(507, "the disk has no room for it")
+                        .by(refusing(this::upload)),
+                changing(Route.post(ONE + "/deployments", "deployVersion", "Make a version live, or ready to preview"))
+                        .takes(PublishedDeploymentRequest.class)
+                        .answers(202, new Shape.Record(PublishedDeployment.class), "over, if it was built before")
+                        .by(refusing(this::deploy)),
+                Route.get(ONE + "/deployments/{id}", "deploymentLog", "How far a deployment is, and its log")
+                        .to(Access.USE_OR_PUBLISH)
+                        .parameter("first", Type.WHOLE_NUMBER, "line that is wanted, from 0")
+                        .parameter("wait", Type.WHOLE_NUMBER, "seconds, for that line or the end; up to 5")
+                        .answers(200, new Shape.Record(PublishedLog.class), "ask again while it runs")
+                        .fails(404, NONE + ", or no such deployment")
+                        .fails(409, UNHEARD)
+                        .by(refusing(this::log)),
+                changing(Route.post(
+                                ONE + "/permissions", "permitPublished", "Say who owns an app, and who may open it"))
+                        .takes(PublishedPermissionsRequest.class)
+                        .answers(200, APP, "as it is now")
+                        .by(refusing(this::permit)),
+                changing(Route.post(ONE + "/variables", "setVariables", "Set or remove secrets, for new sessions"))
+                        .takes(PublishedVariablesRequest.class)
+                        .answers(200, APP, "as it is now")
+                        .by(refusing(this::setVariables)),
+                changing(Route.post(
+                                ONE + "/title", "renamePublished", "Rename an app; once deployed, its address stays"))
+                        .takes(PublishedNamesRequest.class)
+                        .answers(200, APP, "as it is now")
+                        .by(refusing(this::rename)),
+                changing(Route.post(ONE + "/trust", "trustPublished", "As administrator, trust an app in path mode"))
+                        .takes(PublishedTrustRequest.class)
+                        .answers(200, APP, "as it is now")
+                        .by(refusing(this::trust)));
+    }
+
+    private static Route.Builder changing(Route.Builder route) {
+        return route.to(Access.PUBLISH).fails(404, NONE).fails(409, UNHEARD);
+    }
+
+    private static Route.Resource refusing(Refusable resource) {
+        return call -> {
+            try {
+                return resource.answer(call);
+            } catch (PublishRefusal refusal) {
+                throw call.refuse(refusal.status(), refusal.sentence());
+            }
+        };
+    }
+
+    private Answer list(ApiCall call) {
+        List<PublishedApp> managed = publishing.managed(call.asker());
+        return ApiCall.json(
+                200, new Items<>(managed.stream().map(mapper::summary).toList()));
+    }
+
+    private Answer create(ApiCall call) throws PublishRefusal, IOException, InterruptedException {
+        PublishedNamesRequest names = call.body(PublishedNamesRequest.class);
+        PublishedApp made = publishing.create(asker(call), text(names.name()), text(names.title()));
+        return ApiCall.json(201, mapper.info(made)).with("Location", ApiWords.PUBLISHED + "/" + made.guid());
+    }
+
+    private Answer rename(ApiCall call) throws PublishRefusal, IOException, InterruptedException {
+        PublishedNamesRequest names = call.body(PublishedNamesRequest.class);
+        return answer(publishing.rename(asker(call), call.name("app"), text(names.name()), text(names.title())));
+    }
+
+    private Answer delete(ApiCall call) throws PublishRefusal, InterruptedException {
+        publishing.delete(asker(call), call.name("app"));
+        return Answer.empty(204);
+    }
+
+    private Answer upload(ApiCall call) throws PublishRefusal, IOException, InterruptedException {
+        PublishedApp app = named(call);
+        AppVersion version =
+                publishing.upload(asker(call), app.guid(), call.request().body(publishing.mostBytes()));
+        return ApiCall.json(201, PublishedMapper.version(app, version));
+    }
+
+    private Answer deploy(ApiCall call) throws PublishRefusal, IOException, InterruptedException {
+        PublishedDeploymentRequest wanted = call.body(PublishedDeploymentRequest.class);
+        PublishedApp app = named(call);
+        Integer number = wanted.version();
+        OptionalInt version = number == null ? OptionalInt.empty() : OptionalInt.of(idOf(app, number, call));
+        Deployment begun = publishing.deploy(asker(call), app.guid(), version, !Boolean.TRUE.equals(wanted.preview()));
+        return ApiCall.json(202, PublishedMapper.deployment(app, begun))
+                .with("Location", ApiWords.PUBLISHED + "/" + app.guid() + "/deployments/" + begun.id());
+    }
+
+    private static int idOf(PublishedApp app, int number, ApiCall call) {
+        return app.history().versions().stream()
+                .filter(it -> it.number() == number)
+                .findFirst()
+                .orElseThrow(() -> call.refuse(
+                        404, "the app has no such version; the newest " + VersionHistory.VERSIONS_KEPT + " are kept"))
+                .id();
+    }
+
+    private Answer log(ApiCall call) throws PublishRefusal, InterruptedException {
+        int first = call.number("first", 0, 0, Integer.MAX_VALUE);
+        Duration wait = Duration.ofSeconds(call.number("wait", 0, 0, (int) PublishDesk.WAIT_MOST.toSeconds()));
+        Deployment deployment = named(call)
+                .history()
+                .deployment(call.name("id"))
+                .orElseThrow(() -> call.refuse(404, "the app has no such deployment"));
+        return ApiCall.json(200, PublishedMapper.log(publishing.watch(call.asker(), deployment.id(), first, wait)));
+    }
+
+    private Answer permit(ApiCall call) throws PublishRefusal, IOException, InterruptedException {
+        PublishedPermissionsRequest wanted = call.body(PublishedPermissionsRequest.class);
+        PublishedApp app = named(call);
+        Permissions old = app.permissions().value();
+        List<String> groups = wanted.groups();
+        Permissions next;
+        try {
+            next = new Permissions(
+                    users(wanted.owners(), old.owners()),
+                    Objects.requireNonNullElse(wanted.everybody(), old.everybody()),
+                    users(wanted.users(), old.users()),
+                    groups == null ? old.groups() : Set.copyOf(texts(groups)));
+        } catch (IllegalArgumentException senseless) {
+            throw call.refuse(400, String.valueOf(senseless.getMessage()));
+        }
+        return answer(publishing.permit(asker(call), app, next));
+    }
+
+    /// Whoever is named already may stay, so that a user who has left keeps nobody from changing the rest.
+    private Set<UserId> users(@Nullable List<String> names, Set<UserId> old) {
+        if (names == null) return old;
+        Predicate<UserId> known = people.or(old::contains);
+        String unknown = texts(names).stream()
+                .filter(name -> !UserId.isWellFormed(name) || !known.test(new UserId(name)))
+                .map(name -> "\"" + Api.shown(name) + "\"")
+                .sorted()
+                .limit(NAMED_MOST)
+                .collect(Collectors.joining(", "));
+        if (!unknown.isEmpty())
+            throw new IllegalArgumentException(
+                    "nobody signs in as " + unknown + "; who has never been here is reached by their group");
+        return names.stream().map(UserId::new).collect(Collectors.toSet());
+    }
+
+    private Answer setVariables(ApiCall call) throws PublishRefusal, IOException, InterruptedException {
+        PublishedVariablesRequest wanted = call.body(PublishedVariablesRequest.class);
+        Map<String, Optional<SecretValue>> changes = new HashMap<>();
+        for (String name : texts(Objects.requireNonNullElse(wanted.remove(), List.of())))
+            changes.put(name, Optional.empty());
+        Objects.requireNonNullElse(wanted.set(), Map.<String, String>of()).forEach((name, value) -> {
+            if (value == null) throw call.refuse(400, "set: each value is a text; \"remove\" takes a variable away");
+            changes.put(name, Optional.of(new SecretValue(value)));
+        });
+        return answer(publishing.setVariables(asker(call), call.name("app"), changes));
+    }
+
+    private Answer trust(ApiCall call) throws PublishRefusal, IOException, InterruptedException {
+        boolean trusted = call.body(PublishedTrustRequest.class).trusted();
+        return answer(publishing.trust(asker(call), call.name("app"), trusted));
+    }
+
+    private PublishedApp named(ApiCall call) throws PublishRefusal {
+        return publishing.find(call.asker(), call.name("app"));
+    }
+
+    private Answer answer(PublishedApp app) {
+        return ApiCall.json(200, mapper.info(app));
+    }
+
+    private static Publishing.Asker asker(ApiCall call) {
+        return new Publishing.Asker(call.asker(), call.head());
+    }
+
+    private static String text(@Nullable String given) {
+        return Objects.requireNonNullElse(given, "");
+    }
+
+    /// JSON may hold `null` in a list.
+    private static List<String> texts(List<String> given) {
+        return given.stream().map(PublishedResources::text).toList();
+    }
+}

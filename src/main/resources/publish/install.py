@@ -1,0 +1,67 @@
+"""Installs requirements, and then the packages among its words, into result/_python.
+
+pip works in a virtual environment that sees the machine's packages. Those that it takes from there are named in
+result/.machine, a line `name version` for each.
+
+CARREL_REQUIREMENTS  the file; none where it is empty
+CARREL_INDEX         address or directory that stands in the place of all indexes
+"""
+
+import codecs
+import importlib.util
+import os
+import re
+import shutil
+import subprocess
+import sys
+import venv
+from pathlib import Path
+
+TMP = Path(os.environ["TMPDIR"])
+ENVIRONMENT = TMP / "environment"
+INDEX = os.environ.get("CARREL_INDEX", "")
+SATISFIED = re.compile(r"Requirement already satisfied: ([\w.-]+).* in (/\S+) .*\(([^()\s]+)\)$")
+NAMES_INDEX = re.compile(r"^\s*(-i|--index-url|--extra-index-url)\b.*$", re.MULTILINE)
+
+
+def pip(words, from_machine):
+    if INDEX.startswith("file://"):
+        words = ["--no-index", "--find-links", INDEX, *words]
+    elif INDEX:
+        words = ["--index-url", INDEX, *words]
+    quiet = ["--no-input", "--no-cache-dir", "--disable-pip-version-check", "--progress-bar", "off"]
+    command = [ENVIRONMENT / "bin/python", "-m", "pip", "install", *quiet, *words]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace") as process:
+        for line in process.stdout:
+            print(line, end="")
+            found = SATISFIED.match(line)
+            if found and not found[2].startswith(str(TMP)):
+                from_machine[found[1]] = found[3]
+    if process.returncode:
+        sys.exit(1)
+
+
+def drop_indexes(file):
+    content = file.read_bytes()
+    is_wide = content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+    file.write_text(NAMES_INDEX.sub("", content.decode("utf-16" if is_wide else "utf-8-sig", "replace")), "utf-8")
+
+
+def main():
+    has_pip = importlib.util.find_spec("pip") is not None
+    if not has_pip and importlib.util.find_spec("ensurepip") is None:
+        sys.exit("pip: not found")
+    venv.create(ENVIRONMENT, system_site_packages=True, symlinks=True, with_pip=not has_pip)
+    from_machine = {}
+    requirements = os.environ["CARREL_REQUIREMENTS"]
+    if requirements:
+        if INDEX:
+            drop_indexes(Path(requirements))
+        pip(["--requirement", requirements], from_machine)
+    if sys.argv[1:]:
+        pip(sys.argv[1:], from_machine)
+    shutil.move(str(next(ENVIRONMENT.glob("lib/python*/site-packages"))), TMP / "result/_python")
+    (TMP / "result/.machine").write_text("".join(f"{name} {version}\n" for name, version in from_machine.items()))
+
+
+main()

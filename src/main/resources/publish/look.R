@@ -1,0 +1,45 @@
+# Writes what repositories offer to result/OFFERS: all their current packages, and older versions that are asked for.
+#   CARREL_REPOSITORIES  addresses, the best first; none: those of this R
+#   CARREL_WANTED        name_version of each package
+#   CARREL_UNDESCRIBED   those of them whose dependencies aren't known
+source(file.path(Sys.getenv("CARREL_SCRIPTS"), "repository.R"))
+
+index_seconds <- 30
+fields <- c("Package", "Version", "Depends", "Imports", "LinkingTo")
+offers <- matrix(character(), 0, length(fields) + 1, dimnames = list(NULL, c(fields, "Address")))
+file_names <- function(packages) sprintf("%s_%s", packages[, "Package"], packages[, "Version"])
+
+# Not all servers answer HEAD.
+is_there <- function(address) {
+  if (startsWith(address, "file://")) return(file.exists(substring(address, 8)))
+  status <- tryCatch(attr(curlGetHeaders(address), "status"), error = function(e) 0)
+  status == 200 || status != 404 && !is.null(unpack(address))
+}
+
+archived <- function(contrib, wanted) {
+  name <- sub("_.*", "", wanted)
+  address <- sprintf("%s/Archive/%s/%s.tar.gz", contrib, name, wanted)
+  if (!is_there(address)) return(NULL)
+  if (!wanted %in% words("CARREL_UNDESCRIBED")) return(c(name, sub(".*_", "", wanted), NA, NA, NA, address))
+  directory <- unpack(address)
+  on.exit(unlink(directory, recursive = TRUE))
+  if (!is.null(directory)) c(read.dcf(file.path(directory, "DESCRIPTION"), fields), address)
+}
+
+repositories <- words("CARREL_REPOSITORIES")
+if (!length(repositories)) repositories <- setdiff(getOption("repos"), "@CRAN@")
+answering <- character()
+for (contrib in contrib.url(repositories, "source")) {
+  options(timeout = index_seconds)
+  current <- tryCatch(suppressWarnings(available.packages(contrib, filters = "R_version")), error = function(e) NULL)
+  if (!NROW(current)) {
+    message("No packages are listed at ", sub("//[^/]*@", "//", contrib), ", or it can't be reached.")
+    next
+  }
+  answering <- c(answering, contrib)
+  file <- ifelse(is.na(current[, "File"]), paste0(file_names(current), ".tar.gz"), current[, "File"])
+  offers <- rbind(offers, cbind(current[, fields, drop = FALSE], paste0(current[, "Repository"], "/", file)))
+}
+for (contrib in answering)
+  for (wanted in setdiff(words("CARREL_WANTED"), file_names(offers))) offers <- rbind(offers, archived(contrib, wanted))
+write.dcf(offers, file.path(result, "OFFERS"), keep.white = colnames(offers))

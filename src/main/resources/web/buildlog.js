@@ -1,0 +1,70 @@
+// The log of one build of a published app, line by line while it runs.
+import { get, Trouble } from "./api.js";
+import { fill, h } from "./dom.js";
+import { said } from "./said.js";
+import { at, t } from "./words.js";
+
+/** @typedef {Record<string, any>} Deployment as the API shows one */
+
+const WAIT_SECONDS = 5;
+const AGAIN_MS = 3000;
+
+/**
+ * @param {string} app its resource
+ * @param {() => void} ended is called when a build that was seen running is over
+ */
+export function buildLog(app, ended) {
+  const heading = h("h2", { id: "build", tabindex: "-1" });
+  const outcome = h("p", { role: "status" });
+  const lines = h("pre.log", { tabindex: "0", role: "group", "aria-labelledby": "build", lang: "en" });
+  const section = h("section.build", { "aria-labelledby": "build", hidden: true }, heading, outcome, lines);
+  let shown = "";
+  let turns = 0;
+
+  /** @param {Deployment} deployment */
+  function show(deployment) {
+    if (deployment.id === shown) return;
+    shown = deployment.id;
+    section.hidden = false;
+    heading.textContent = t("build.title", { number: deployment.version });
+    lines.replaceChildren();
+    tell(deployment);
+    read(deployment, ++turns);
+  }
+
+  /** @param {Deployment} deployment */
+  function tell({ state, error, by, at: begun }) {
+    const look = state === "running" ? "starting" : state === "succeeded" ? "ready" : "lost";
+    fill(outcome, h(`span.chip.${look}`, {}, t(`build.${state}`)), " ", h("span.soft", {}, `${by}, ${at(begun)}`), error && h("span.cause", {}, said(error)));
+  }
+
+  /**
+   * @param {Deployment} deployment
+   * @param {number} turn it ends when another is shown
+   */
+  async function read({ id, state }, turn) {
+    for (let first = 0; turn === turns; ) {
+      const answer = await get(`${app}/deployments/${id}?first=${first}&wait=${WAIT_SECONDS}`, 404).catch((trouble) => trouble);
+      if (turn !== turns || (answer instanceof Trouble && answer.status === 404)) return;
+      if (answer instanceof Error) {
+        await new Promise((go) => setTimeout(go, AGAIN_MS));
+        continue;
+      }
+      append(answer.lines);
+      first = answer.next;
+      if (answer.deployment.state === "running") continue;
+      tell(answer.deployment);
+      if (state === "running") ended();
+      return;
+    }
+  }
+
+  /** @param {string[]} more */
+  function append(more) {
+    const isAtEnd = lines.scrollTop + lines.clientHeight >= lines.scrollHeight - 8;
+    if (more.length > 0) lines.append(`${more.join("\n")}\n`);
+    if (isAtEnd) lines.scrollTop = lines.scrollHeight;
+  }
+
+  return { section, show, focus: () => heading.focus() };
+}

@@ -1,0 +1,181 @@
+// One published app, for its owners and administrators: versions, audience, secrets, use.
+import { facts, get, post, remove, Trouble } from "./api.js";
+import { buildLog } from "./buildlog.js";
+import { fill, h } from "./dom.js";
+import { confirm, connection, frame, nameTab, toast } from "./frame.js";
+import { audienceOf } from "./publishedwords.js";
+import { appUse, linkField } from "./use.js";
+import { buildsOf, versionTable } from "./versions.js";
+import { n, t } from "./words.js";
+
+/** @typedef {Record<string, any>} App as the API shows it */
+
+const LOOK_EVERY_MS = 10000;
+const { me, guid, pathMode, mayPublish } = facts();
+const RESOURCE = `/published/${guid}`;
+const main = frame({ me, current: "home" });
+const online = connection(main);
+
+const head = h("div.stack");
+const [versions, audience, secrets, end] = ["versions", "audience", "secrets", "end"].map((id) => h("section.stack", { "aria-labelledby": id }));
+const build = buildLog(RESOURCE, look);
+const use = appUse();
+const used = h("div.use", { hidden: true }, ...use.parts);
+let looks = 0;
+let newestBuild = "";
+
+await look();
+main.append(h("p", {}, h("a", { href: "/published" }, t("published.title"))), head, versions, build.section, h("div.pair", {}, audience, secrets), used, end);
+setInterval(() => document.hidden || look(), LOOK_EVERY_MS);
+document.addEventListener("visibilitychange", () => document.hidden || look());
+
+async function look() {
+  const turn = ++looks;
+  try {
+    const app = await get(RESOURCE, 404);
+    if (app.offered) await use.load(app.app);
+    if (turn === looks) show(app);
+    online(true);
+  } catch (trouble) {
+    // it is deleted, or has other owners now
+    if (trouble instanceof Trouble && trouble.status === 404) location.replace("/published");
+    else online(false);
+  }
+}
+
+/** @param {() => Promise<unknown>} work after which the page shows how things stand */
+async function act(work) {
+  const section = document.activeElement?.closest("section");
+  await work().catch((trouble) => toast(trouble.message, "bad"));
+  await look();
+  // the button has gone with what it did
+  if (document.activeElement === document.body) section?.querySelector("h2")?.focus();
+}
+
+/** @param {() => Promise<unknown>} work that needs a fresh proof */
+async function asSelf(work) {
+  return (await import("./form.js")).asSelf(work);
+}
+
+function forms() {
+  return import("./publishedforms.js");
+}
+
+/**
+ * @param {string} tag
+ * @param {string} key of its words
+ * @param {() => Promise<unknown>} work
+ * @param {string} [subject] where several have the same words
+ */
+function button(tag, key, work, subject) {
+  return mayPublish && h(tag, { type: "button", "aria-label": subject && `${t(key)}: ${subject}`, onclick: () => act(work) }, t(key));
+}
+
+/**
+ * @param {string} id
+ * @param {string} key of its words
+ * @param {any} [action]
+ */
+function heading(id, key, action) {
+  return h("div.row.between", {}, h("h2", { id, tabindex: "-1" }, t(key)), action);
+}
+
+/** @param {App} app */
+function show(app) {
+  // who puts code or secrets into it can read those it has
+  const isOwner = app.permissions.owners.includes(me.user);
+  nameTab(app.title);
+  fill(head, headOf(app));
+  fill(versions, versionsOf(app, isOwner));
+  fill(audience, audienceSection(app));
+  fill(secrets, secretsOf(app, isOwner));
+  fill(end, heading("end", "published.end"), h("p.soft", {}, t("published.end-what")), h("div.row", {}, button("button.danger", "published.delete", () => drop(app))));
+  end.hidden = !mayPublish;
+  used.hidden = !app.offered;
+  const [newest] = buildsOf(app);
+  if (!newest || newest.id === newestBuild) return;
+  newestBuild = newest.id;
+  build.show(newest);
+}
+
+/** @param {App} app */
+function headOf(app) {
+  const isOpen = app.offered && app.live;
+  const rename = button("button.quiet", "published.rename", async () => (await forms()).titleForm(app));
+  return [
+    h("div.row.between", {}, h("h1", {}, app.title), h("div.row", {}, rename, isOpen && h("a.button.plain", { href: app.url, target: "_blank" }, t("session.open")))),
+    h("p.summary", {}, app.live ? t("published.live", { number: app.live }) : t("published.not-live"), " ", app.offered && use.summary.textContent),
+    app.live && !app.offered && h("p.sheet.attention", { key: "taken" }, t("published.taken", app)),
+    !mayPublish && h("p.sheet.attention", { key: "may-not" }, t("published.may-not")),
+    isOpen && h("div", { key: app.url }, linkField(location.origin + app.url)),
+  ];
+}
+
+/**
+ * @param {App} app
+ * @param {boolean} isOwner
+ */
+function versionsOf(app, isOwner) {
+  const upload = async () => (await import("./upload.js")).uploadForm({ guid, live: app.live });
+  /** @type {import("./versions.js").Acts} */
+  const acts = {
+    deploy: mayPublish ? (number, preview) => act(() => deploy(number, preview)) : undefined,
+    showBuild(deployment) {
+      build.show(deployment);
+      build.focus();
+    },
+  };
+  return [heading("versions", "version.title", isOwner && button("button.primary", "upload.version", upload)), versionTable(app, acts), h("p.hint", {}, t("version.hint"))];
+}
+
+/**
+ * @param {number} number
+ * @param {boolean} preview
+ */
+async function deploy(number, preview) {
+  if ((await asSelf(() => post(`${RESOURCE}/deployments`, { version: number, preview }))) && !preview) toast(t("version.switched", { number }));
+}
+
+/** @param {App} app */
+function audienceSection(app) {
+  const fact = (/** @type {string} */ key, /** @type {string} */ value) => [h("dt.soft", {}, t(key)), h("dd", {}, value)];
+  const trust = () => button("button.plain", app.trusted ? "trust.withdraw" : "trust.give", () => setTrust(app));
+  return [
+    heading("audience", "audience.title", button("button.plain", "audience.change", async () => (await forms()).audienceForm(app), t("audience.title"))),
+    h("dl", {}, fact("published.column.audience", audienceOf(app.permissions)), fact("audience.owners", app.permissions.owners.join(", "))),
+    app.heldBack && h("p.warning", { key: "held" }, t("trust.held-back")),
+    app.trusted && h("p.soft", { key: "trusted" }, t("trust.given")),
+    me.admin && h("div.stack", { key: "trust" }, !app.trusted && h("p.hint", {}, t(pathMode ? "trust.what" : "trust.what-by-address")), h("div.row", { key: "act" }, trust())),
+  ];
+}
+
+/** @param {App} app */
+async function setTrust({ title, trusted }) {
+  if (trusted || (await confirm(t("trust.title", { title }), t("trust.risk"), t("trust.give")))) await asSelf(() => post(`${RESOURCE}/trust`, { trusted: !trusted }));
+}
+
+/**
+ * @param {App} app
+ * @param {boolean} isOwner
+ */
+function secretsOf(app, isOwner) {
+  const edit = (name = "") => async () => (await forms()).secretForm(app, name);
+  const row = (/** @type {string} */ name) =>
+    h("li.row.between", { key: name }, h("code", {}, name), isOwner && h("div.row", {}, button("button.quiet", "secret.replace", edit(name), name), button("button.quiet.bad", "secret.remove", () => dropSecret(name), name)));
+  return [
+    heading("secrets", "secret.title", isOwner && button("button.plain", "secret.add", edit())),
+    app.variables.length > 0 ? h("ul.secrets", {}, app.variables.map(row)) : h("p.empty", {}, t("secret.none")),
+    h("p.hint", {}, t("secret.what")),
+  ];
+}
+
+/** @param {string} name */
+async function dropSecret(name) {
+  if (await confirm(t("secret.remove-title", { name }), t("secret.remove-what"), t("secret.remove"))) await asSelf(() => post(`${RESOURCE}/variables`, { remove: [name] }));
+}
+
+/** @param {App} app */
+async function drop({ title, url, versions: kept }) {
+  const lost = n("published.lost", kept.length, { url: location.origin + url });
+  if (await confirm(t("published.delete-title", { title }), lost, t("published.delete"))) await asSelf(() => remove(RESOURCE));
+}

@@ -1,0 +1,50 @@
+// The dialogs that change a published app's title, audience and secrets.
+import { post } from "./api.js";
+import { h } from "./dom.js";
+import { field, formDialog } from "./form.js";
+import { t } from "./words.js";
+
+/** @typedef {Record<string, any>} App as the API shows it */
+
+const TITLE_MOST = 1024;
+const AS_TYPED = { autocomplete: "off", autocapitalize: "none", spellcheck: "false" };
+
+/** @param {App} app */
+export function titleForm({ guid, title }) {
+  const typed = h("input", { required: true, maxlength: TITLE_MOST, autocomplete: "off", value: title });
+  return formDialog(t("published.rename"), t("published.save"), [field("app-title", t("published.new-title"), typed, t("published.address-stays"))], () =>
+    post(`/published/${guid}/title`, { title: typed.value.trim() }),
+  );
+}
+
+/** @param {App} app */
+export function audienceForm({ guid, permissions }) {
+  const [groups, users, owners] = ["groups", "users", "owners"].map((list) => h("input", { ...AS_TYPED, value: permissions[list].join(", "), required: list === "owners" }));
+  const everybody = h("input", { type: "checkbox", checked: permissions.everybody });
+  everybody.onchange = () => (groups.disabled = users.disabled = everybody.checked);
+  everybody.onchange();
+  const fields = [
+    h("label.check", {}, everybody, t("audience.everybody")),
+    field("audience-groups", t("audience.groups"), groups, t("audience.commas")),
+    field("audience-users", t("audience.users"), users),
+    field("audience-owners", t("audience.owners"), owners, t("audience.owners-hint")),
+  ];
+  const people = (/** @type {HTMLInputElement} */ input) => input.value.toLowerCase().split(/[\s,;]+/).filter(Boolean);
+  // a directory calls a group "cn=stats,ou=groups" or "Domain Users"
+  const groupNames = () => groups.value.split(/,(?!\w+=)/).map((/** @type {string} */ name) => name.trim()).filter(Boolean);
+  return formDialog(t("audience.title"), t("published.save"), fields, () =>
+    post(`/published/${guid}/permissions`, { everybody: everybody.checked, groups: groupNames(), users: people(users), owners: people(owners) }),
+  );
+}
+
+/**
+ * @param {App} app
+ * @param {string} [known] whose value is replaced
+ */
+export function secretForm({ guid }, known) {
+  const name = h("input", { ...AS_TYPED, required: true, pattern: "[A-Za-z_][A-Za-z0-9_]*", maxlength: 100, value: known });
+  // no field for passwords: a key may have several lines, and a browser would offer to keep it
+  const value = h("textarea", { ...AS_TYPED, required: true, rows: 3 });
+  const fields = [!known && field("secret-name", t("secret.name"), name, t("secret.name-hint")), field("secret-value", t("secret.value"), value, t("secret.value-hint"))];
+  return formDialog(known ? t("secret.replace-title", { name: known }) : t("secret.add"), t("published.save"), fields, () => post(`/published/${guid}/variables`, { set: { [name.value]: value.value } }));
+}

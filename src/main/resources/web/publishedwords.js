@@ -1,0 +1,13 @@
+// What several parts say of a published app.
+import { has, t } from "./words.js";
+
+/** @param {string} mode `appmode` of a manifest */
+export function kindOf(mode) {
+  return has(`kind.${mode}`) ? t(`kind.${mode}`) : mode;
+}
+
+/** @param {{ everybody: boolean, users: string[], groups: string[] }} permissions */
+export function audienceOf({ everybody, users, groups }) {
+  if (everybody) return t("audience.everybody");
+  return [...groups.map((group) => t("audience.group", { group })), ...users].join(", ") || t("audience.nobody");
+}

@@ -1,0 +1,8 @@
+// What stands in the place of a published app's log, for a user who may not read it.
+import { h } from "./dom.js";
+import { t } from "./words.js";
+
+/** @param {string[]} owners of the app */
+export function whomToTell(owners) {
+  return h("p.soft", {}, owners.length > 0 ? t("log.tell", { owners: owners.join(", ") }) : t("log.tell-admin"));
+}

@@ -1,0 +1,98 @@
+// Publishing from the browser: a new app, or the next version of one.
+import { answerOf, facts, headersOf, post, Trouble } from "./api.js";
+import { bundleOf } from "./bundle.js";
+import { h } from "./dom.js";
+import { field, formDialog } from "./form.js";
+import { kindOf } from "./publishedwords.js";
+import { pack } from "./tar.js";
+import { bytes, n, t } from "./words.js";
+
+const NAME_MOST = 64;
+
+/**
+ * @param {{ guid: string, live?: number }} [app] without one, a new app is made
+ * @return {Promise<string | undefined>} the app's GUID when its build has begun
+ */
+export async function uploadForm(app) {
+  const choice = chooser((suggested) => (name.value ||= suggested.slice(0, NAME_MOST)));
+  const name = h("input", { required: true, maxlength: NAME_MOST, autocomplete: "off" });
+  const preview = h("input", { type: "checkbox", checked: !!app?.live });
+  const bar = h("progress", { id: "upload-progress", max: 1 });
+  const doing = h("label", { for: bar.id, role: "status" });
+  const progress = h("div.field", { hidden: true }, doing, bar);
+  const step = (/** @type {string} */ words) => {
+    doing.textContent = words;
+    return (/** @type {number} */ part) => (bar.value = part);
+  };
+  // one that was made stays the same at the next attempt
+  let guid = app?.guid;
+  let isBegun = false;
+  const fields = [...choice.fields, app ? app.live && h("label.check", {}, preview, t("upload.preview")) : field("upload-name", t("upload.name"), name), progress];
+  await formDialog(t(app ? "upload.version" : "upload.app"), t("upload.do"), fields, async (signal) => {
+    const { files, archive } = await choice.bundle();
+    progress.hidden = false;
+    try {
+      const packed = archive ?? (await pack(files, step(t("upload.packing")), signal));
+      guid ??= (await (await post("/published", { name: name.value.trim() })).json()).guid;
+      const { number } = await (await send(`/api/v1/published/${guid}/versions`, packed, step(t("upload.sending")), signal)).json();
+      await post(`/published/${guid}/deployments`, { version: number, preview: preview.checked });
+      isBegun = true;
+    } finally {
+      progress.hidden = true;
+    }
+  });
+  return isBegun ? guid : undefined;
+}
+
+/** @param {(name: string) => void} suggest */
+function chooser(suggest) {
+  /** @type {File[]} */
+  let chosen = [];
+  const found = h("p", { role: "status" });
+  const folder = h("input", { type: "file", webkitdirectory: true });
+  const single = h("input", { type: "file", multiple: true });
+
+  async function bundle() {
+    if (chosen.length === 0) throw new Error(t("upload.nothing"));
+    const made = await bundleOf(chosen);
+    const size = [...made.files.values()].reduce((sum, file) => sum + file.size, 0);
+    if (size > facts().mostBytes) throw new Error(t("upload.too-large", { size: bytes(size), most: bytes(facts().mostBytes) }));
+    return { ...made, size };
+  }
+
+  folder.onchange = single.onchange = async (/** @type {Event} */ { target }) => {
+    const [used, other] = target === folder ? [folder, single] : [single, folder];
+    chosen = [...used.files];
+    other.value = "";
+    try {
+      const { archive, files, kind, name, size } = await bundle();
+      found.textContent = archive ? t("upload.archive", { size: bytes(size) }) : n("upload.found", files.size - 1, { kind: kindOf(kind), size: bytes(size) });
+      suggest(name);
+    } catch (trouble) {
+      found.textContent = /** @type {Error} */ (trouble).message;
+    }
+  };
+  return { bundle, fields: [field("upload-folder", t("upload.folder"), folder, t("upload.folder-hint")), field("upload-files", t("upload.files"), single, t("upload.files-hint")), found] };
+}
+
+/**
+ * `fetch` tells nothing of how far a body has come.
+ * @param {string} url
+ * @param {Blob} archive
+ * @param {(part: number) => void} progress
+ * @param {AbortSignal} signal
+ * @return {Promise<Response>}
+ */
+function send(url, archive, progress, signal) {
+  signal.throwIfAborted();
+  return new Promise((settle, fail) => {
+    const request = new XMLHttpRequest();
+    request.open("POST", url);
+    for (const [name, value] of Object.entries(headersOf("application/gzip"))) request.setRequestHeader(name, value);
+    request.upload.onprogress = ({ loaded, total }) => progress(loaded / total);
+    request.onload = () => settle(answerOf(new Response(request.response, { status: Number(request.getResponseHeader("X-Carrel-Status") ?? request.status) }), true));
+    request.onerror = request.onabort = () => fail(new Trouble(0, t("trouble.unreachable")));
+    signal.addEventListener("abort", () => request.abort());
+    request.send(archive);
+  });
+}

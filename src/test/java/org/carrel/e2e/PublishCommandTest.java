@@ -1,0 +1,167 @@
+package org.carrel.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import org.carrel.cli.CarrelCommand;
+import org.carrel.cli.CommandEnvironment;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `carrel publish` and `carrel published`, as people type them, at the whole program.
+class PublishCommandTest {
+    private static RunningCarrel carrel;
+
+    @TempDir
+    Path home = Path.of("/");
+
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+    private final Map<String, String> variables = new HashMap<>();
+    private Optional<String> typed = Optional.empty();
+
+    @BeforeAll
+    static void start() throws Exception {
+        carrel = RunningCarrel.up("publishing: {users: [ada, ben], size: 4M}\n");
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        carrel.close();
+    }
+
+    @BeforeEach
+    void asAda() throws Exception {
+        variables.put("CARREL_URL", carrel.portal());
+        variables.put("CARREL_TOKEN", carrel.tokenOf("ada", "publish"));
+    }
+
+    private int run(String... words) {
+        out.reset();
+        err.reset();
+        CommandEnvironment environment = new CommandEnvironment(
+                new PrintStream(out, true, StandardCharsets.UTF_8),
+                new PrintStream(err, true, StandardCharsets.UTF_8),
+                variables,
+                home,
+                typed.isPresent(),
+                InstantSource.system(),
+                List::of,
+                _ -> typed,
+                _ -> Optional.empty());
+        return CarrelCommand.execute(environment, Map.of(), words);
+    }
+
+    private String done(String... words) {
+        assertThat(run(words)).as(errors()).isZero();
+        return out.toString(StandardCharsets.UTF_8);
+    }
+
+    private String errors() {
+        return err.toString(StandardCharsets.UTF_8);
+    }
+
+    private String page(String directory, String text) throws IOException {
+        Files.writeString(Files.createDirectories(home.resolve(directory)).resolve("index.html"), text);
+        return home.resolve(directory).toString();
+    }
+
+    private JsonNode shown(String app) throws IOException {
+        return carrel.json(done("published", "versions", app, "--json"));
+    }
+
+    @Test
+    void an_app_is_published_previewed_by_a_colleague_switched_taken_back_and_deleted() throws Exception {
+        String app = "q3-umsaetze";
+        variables.put("DB", "hush");
+        assertThat(done("publish", page("Q3 Umsätze", "first"), "--env", "DB"))
+                .isEqualTo(carrel.portal() + "/app/" + app + "\n");
+        assertThat(errors()).contains("the new app \"Q3 Umsätze\"").doesNotContain("hush");
+        String session = carrel.start("ada", app, "one").get("id").asText();
+        assertThat(carrel.raw("ada", session, "GET", "/", "")).isEqualTo("first");
+        assertThat(run("published", "back", app)).isEqualTo(1);
+        assertThat(done("publish", page("Q3 Umsätze", "first"), "--dry-run")).contains("a new version of " + app);
+
+        done("published", "allow", app, "--owner", "ben", "--group", "lab", "--everybody");
+        assertThat(done("published", "disallow", app, "--everybody")).contains("ada, ben", "Open to: group lab");
+        assertThat(run("published", "disallow", app, "--group", "lap")).isEqualTo(4);
+        variables.put("CARREL_TOKEN", carrel.tokenOf("ben", "publish"));
+        assertThat(done("publish", page("copy", "second"), "--app", app, "--title", "Q3", "--preview"))
+                .endsWith("/app/" + app + "/version-2\n");
+        assertThat(done("published", "versions", app)).containsPattern("2 +ready +static +ben.*\n1 +live +static +ada");
+        assertThat(shown(app).get("variables").toString()).isEqualTo("[\"DB\"]");
+        assertThat(done("published", "use", app, "2")).contains("get version 2");
+        assertThat(done("published", "back", app)).contains("get version 1");
+        assertThat(done("published")).containsPattern(app + " +Q3 +1 ");
+
+        assertThat(run("published", "delete", app))
+                .as("a script must say --yes")
+                .isEqualTo(1);
+        typed = Optional.of("y");
+        done("published", "delete", app);
+        assertThat(run("published", "versions", app)).isEqualTo(4);
+    }
+
+    @Test
+    void a_dry_run_lists_what_would_go_and_makes_nothing() throws Exception {
+        String directory = page("dry", "text");
+        Files.writeString(Path.of(directory, ".env"), "");
+        assertThat(done("publish", directory, "--dry-run"))
+                .contains("static (index.html)", "index.html (4 B)", ".env (may hold secrets", "the new app \"dry\"");
+        assertThat(carrel.json(done("publish", directory, "--dry-run", "--json"))
+                        .at("/bundle/files/index.html")
+                        .asInt())
+                .isEqualTo(4);
+        assertThat(run("published", "versions", "dry")).isEqualTo(4);
+    }
+
+    @Test
+    void what_the_server_refuses_ends_with_its_reason() throws Exception {
+        String directory = page("refused", "");
+        byte[] noise = new byte[32 << 20];
+        new Random(1).nextBytes(noise);
+        Path large = Files.write(Path.of(directory, "large"), noise);
+        assertThat(run("publish", directory)).isEqualTo(1);
+        assertThat(errors()).contains("4 MiB");
+        Files.delete(large);
+        Files.writeString(Path.of(directory, "manifest.json"), PublishClient.manifest("shiny"));
+        assertThat(run("publish", directory)).isEqualTo(1);
+        assertThat(errors()).contains("The deploy failed: ");
+        assertThat(out.size()).isZero();
+    }
+
+    @Test
+    void a_value_is_never_taken_from_the_command_line() throws Exception {
+        assertThat(run("publish", page("values", ""), "--env", "DB=hush")).isEqualTo(2);
+        assertThat(errors()).doesNotContain("hush");
+        assertThat(run("publish", page("values", ""), "--env", "DB")).isEqualTo(2);
+        assertThat(errors()).contains("DB is not set");
+    }
+
+    @Test
+    void a_pipelines_key_goes_to_its_own_server_alone() throws Exception {
+        variables.put("CONNECT_API_KEY", variables.remove("CARREL_TOKEN"));
+        variables.put("CONNECT_SERVER", carrel.portal() + "/__api__/");
+        assertThat(run("publish", page("piped", ""), "--dry-run")).isEqualTo(3);
+        assertThat(errors()).contains("carrel token --save --scope use,publish");
+        variables.remove("CARREL_URL");
+        done("publish", page("piped", ""), "--dry-run");
+        assertThat(run("published", "--url", carrel.portal(), "versions", "none"))
+                .isEqualTo(3);
+    }
+}

@@ -1,0 +1,247 @@
+package org.carrel.e2e;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Browser;
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Playwright;
+import com.microsoft.playwright.options.AriaRole;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import org.carrel.support.Chromium;
+import org.carrel.support.ConsoleErrors;
+import org.carrel.support.Needs;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// ada publishes from her browser and by keyboard, in path mode; ben uses her app. With `-Dcarrel.pictures=DIRECTORY`
+/// each page is kept as it looks at both widths.
+@Tag("browser")
+@Tag("real")
+@Tag("slow")
+@Needs({Needs.Thing.R, Needs.Thing.CHROMIUM})
+class PublishedPageTest {
+    /// longer than the header of a tar holds
+    private static final String DATA = "Umsätze " + "x".repeat(60) + "/" + "y".repeat(60) + ".txt";
+    private static final String APP = """
+            if (Sys.getenv("KEY") == "wrong") stop("refused: KEY=", Sys.getenv("KEY"))
+            data <- readLines(list.files(pattern = "txt$", recursive = TRUE))
+            said <- paste(data, nchar(list.files(pattern = "txt$", recursive = TRUE), "bytes"), file.exists(".Renviron"))
+            shiny::shinyApp(shiny::p(id = "said", said, Sys.getenv("KEY")), function(input, output) {})
+            """;
+
+    private final ConsoleErrors console = new ConsoleErrors();
+    private RunningCarrel carrel;
+    private Browser browser;
+    private Path folder;
+    private Page ada;
+
+    @Test
+    void an_app_is_uploaded_previewed_switched_taken_back_shared_and_deleted(@TempDir Path directory) throws Exception {
+        folder = directory.resolve("Q3 <b>1");
+        try (RunningCarrel started = RunningCarrel.up(
+                        "sessions: {domain: none}\npublishing: {users: [ada], memory: 400M}\n", "--end-sessions");
+                Playwright playwright = Chromium.playwright()) {
+            carrel = started;
+            browser = Chromium.launch(playwright);
+            ada = signedIn("ada", "en");
+            makeKey();
+            upload();
+            previewSwitchAndGoBack();
+            failToBuild();
+            setSecret();
+            share();
+            breakForVisitor();
+            delete();
+            console.assertNoOthers();
+        }
+    }
+
+    private void makeKey() {
+        ada.navigate(carrel.portal() + "/account");
+        press(ada, "Make a key for publishing, for a year");
+        prove(ada);
+        assertThat(ada.locator("[aria-labelledby=tokens-title] li")).containsText(Pattern.compile("until .* \\d{4} "));
+        ada.navigate(carrel.portal());
+    }
+
+    private void upload() throws IOException {
+        ada.getByText("Published apps").press("Enter");
+        assertThat(ada.locator(".clients")).containsText(carrel.portal() + "/__api__");
+        assertUsable(ada, "empty");
+        press(ada, "Upload an app");
+        prove(ada);
+        choose("one");
+        assertThat(ada.locator("dialog")).containsText("Shiny: 2 files");
+        assertUsable(ada, "upload");
+        submit();
+        assertThat(ada.locator("h1")).hasText("Q3 <b>1");
+        assertThat(ada.locator(".summary")).containsText("Version 1 is live.");
+        assertThat(ada.locator(".build .log")).containsText("Version 1 is live.");
+        assertThat(ada.locator("#link")).hasValue(carrel.portal() + "/app/q3-b-1");
+    }
+
+    private void previewSwitchAndGoBack() throws IOException {
+        press(ada, "Upload a version");
+        prove(ada);
+        choose("two");
+        submit();
+        Page preview = ada.context()
+                .waitForPage(() -> ada.getByLabel("Preview: Version 2").press("Enter"));
+        assertThat(preview.locator("#said")).hasText("two 134 FALSE");
+        preview.close();
+        assertThat(ada.locator(".summary")).containsText("Version 1 is live.");
+        press(ada, "Make live: Version 2");
+        assertThat(ada.locator(".summary")).containsText("Version 2 is live.");
+        assertThat(ada.locator("#versions")).isFocused();
+        press(ada, "Go back: Version 1");
+        assertThat(ada.locator(".summary")).containsText("Version 1 is live.");
+        press(ada, "Log: ada");
+        assertThat(ada.locator("dialog .log")).containsText("Listening");
+        ada.keyboard().press("Escape");
+    }
+
+    private void failToBuild() throws IOException {
+        press(ada, "Upload a version");
+        Path notes = Files.writeString(folder.resolveSibling("notes.txt"), "no app");
+        ada.locator("#upload-files").setInputFiles(notes);
+        assertThat(ada.locator("dialog")).containsText("No app was found.");
+        ada.locator("#upload-files").setInputFiles(Files.writeString(folder.resolveSibling("app.R"), "stop('boom')"));
+        ada.getByLabel("For a preview first").press("Space");
+        submit();
+        assertThat(ada.locator(".build .chip")).hasText("Failed");
+        assertThat(ada.locator(".build .log")).containsText("boom");
+        assertThat(ada.locator(".summary")).containsText("Version 1 is live.");
+    }
+
+    private void setSecret() throws IOException {
+        press(ada, "Add a secret");
+        ada.locator("#secret-name").fill("KEY");
+        ada.locator("#secret-value").fill("sesame");
+        assertUsable(ada, "secret");
+        submit();
+        assertThat(ada.locator(".secrets")).containsText("KEY");
+        assertThat(ada.content()).doesNotContain("sesame");
+    }
+
+    private void share() throws IOException {
+        press(ada, "Change: Audience");
+        ada.locator("#audience-users").fill("Ben, zed");
+        submit();
+        assertThat(ada.locator("dialog .problem")).containsText("Nobody signs in as \"zed\"");
+        assertUsable(ada, "audience");
+        ada.locator("#audience-users").fill("Ben");
+        submit();
+        assertThat(ada.locator("main")).containsText("Until an administrator trusts this one");
+        assertUsable(ada, "app");
+
+        Page admin = signedIn("admin", "fr");
+        admin.getByText("Applications publiées").press("Enter");
+        assertThat(admin.locator("tbody")).containsText("Dès que l’administration lui fait confiance");
+        assertUsable(admin, "list");
+        admin.getByText("Q3 <b>1").press("Enter");
+        assertThat(admin.locator(".secrets")).containsText("KEY");
+        assertUsable(admin, "admin");
+        press(admin, "Lui faire confiance");
+        admin.locator("dialog .danger").press("Enter");
+        prove(admin);
+        assertThat(admin.getByText("Retirer la confiance")).isVisible();
+        admin.navigate(carrel.portal() + "/audit");
+        assertThat(admin.locator("tbody")).containsText("Aperçu de la version : 2");
+        admin.close();
+    }
+
+    private void breakForVisitor() throws IOException {
+        Page ben = signedIn("ben", "en");
+        assertThat(ben.getByText("My hours")).isVisible();
+        assertThat(ben.getByText("Published apps")).hasCount(0);
+        console.refused(404, ada.url());
+        assertThat(ben.navigate(ada.url()).status()).isEqualTo(404);
+        String preview = carrel.portal() + "/app/q3-b-1/version-2";
+        console.refused(503, preview);
+        ben.navigate(preview);
+        assertThat(ben.locator("main")).containsText("This link leads to a preview");
+        ben.navigate(carrel.portal() + "/app/q3-b-1");
+        assertThat(ben.locator("#said")).hasText("one 134 FALSE sesame");
+
+        press(ada, "Replace: KEY");
+        ada.locator("#secret-value").fill("wrong");
+        submit();
+        assertThat(ada.locator("dialog")).hasCount(0);
+        ben.navigate(carrel.portal() + "/app/q3-b-1/second");
+        assertThat(ben.locator("main")).containsText("tell ada");
+        assertThat(ben.content()).doesNotContain("KEY=wrong");
+        assertUsable(ben, "visitor");
+        ben.close();
+        press(ada, "Remove: KEY");
+        ada.locator("dialog .danger").press("Enter");
+        assertThat(ada.locator(".secrets")).hasCount(0);
+        assertThat(ada.locator(".troubles")).containsText("KEY=wrong");
+    }
+
+    private void delete() throws IOException {
+        press(ada, "Delete the app");
+        assertThat(ada.locator("dialog")).containsText("3 versions, its secrets and its audience are lost");
+        assertUsable(ada, "delete");
+        ada.locator("dialog .danger").press("Enter");
+        assertThat(ada.locator(".empty")).hasText("Nothing is published yet.");
+    }
+
+    private void choose(String data) throws IOException {
+        Files.createDirectories(folder.resolve(DATA).getParent());
+        Files.writeString(folder.resolve(DATA), data + "\n");
+        Files.writeString(folder.resolve(".Renviron"), "KEY=of-her-computer\n");
+        Files.writeString(folder.resolve("app.R"), APP);
+        ada.locator("#upload-folder").setInputFiles(folder);
+    }
+
+    private Page signedIn(String user, String language) {
+        Page page = console.watch(browser.newContext(new Browser.NewContextOptions().setLocale(language)))
+                .newPage();
+        page.navigate(carrel.portal());
+        page.fill("input[name=user]", user);
+        page.fill("input[name=password]", RunningCarrel.PASSWORD);
+        page.keyboard().press("Enter");
+        page.locator("#mine").waitFor();
+        return page;
+    }
+
+    private static void prove(Page page) {
+        Locator password = page.locator("#confirm-password");
+        password.fill(RunningCarrel.PASSWORD);
+        password.press("Enter");
+    }
+
+    private static void press(Page page, String button) {
+        page.getByRole(
+                        AriaRole.BUTTON,
+                        new Page.GetByRoleOptions().setName(button).setExact(true))
+                .press("Enter");
+    }
+
+    private void submit() {
+        ada.locator("dialog [type=submit]").press("Enter");
+    }
+
+    private static void assertUsable(Page page, String name) throws IOException {
+        String pictures = System.getProperty("carrel.pictures", "");
+        for (int width : new int[] {360, 1280}) {
+            page.setViewportSize(width, 800);
+            if (!pictures.isEmpty())
+                page.screenshot(new Page.ScreenshotOptions()
+                        .setFullPage(true)
+                        .setPath(Path.of(pictures, name + "-" + width + ".png")));
+            assertThat(
+                            page.evaluate(
+                                    "[...document.querySelectorAll('html, dialog')].some((it) => it.scrollWidth > it.clientWidth)"))
+                    .as("%s is wider than %d", name, width)
+                    .isEqualTo(false);
+        }
+        assertThat(Chromium.barriers(page.mainFrame())).as(name).isEmpty();
+    }
+}

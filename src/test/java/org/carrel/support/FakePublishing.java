@@ -1,0 +1,153 @@
+package org.carrel.support;
+
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import org.carrel.domain.app.SecretValue;
+import org.carrel.domain.publish.AppNames;
+import org.carrel.domain.publish.AppVersion;
+import org.carrel.domain.publish.Deployment;
+import org.carrel.domain.publish.Digest;
+import org.carrel.domain.publish.Permissions;
+import org.carrel.domain.publish.PublishedApp;
+import org.carrel.domain.publish.Release;
+import org.carrel.domain.publish.Requirements;
+import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.UserId;
+import org.carrel.port.PublishRefusal;
+import org.carrel.port.Publishing;
+
+/// One app of ada's in path mode, whose first version is live. Every upload is built at once.
+public final class FakePublishing implements Publishing {
+    public static final String GUID = "0a1b2c3d-0000-4000-8000-000000000001";
+    public static final String DEPLOYMENT = "d0";
+
+    private static final Digest DIGEST = new Digest("ab".repeat(32));
+    private static final UserId ADA = new UserId("ada");
+
+    public PublishedApp app = PublishedApp.of(GUID, 1, ADA, AppNames.of("sales", "Sales", Set.of()), FakeAgent.NOW);
+    public boolean deleted;
+
+    public FakePublishing() {
+        begin(add().id(), true);
+    }
+
+    private AppVersion add() {
+        int number = app.history().nextNumber();
+        Release release = new Release(DIGEST, DIGEST, Map.of("r", "/opt/R/bin/R"));
+        AppVersion version = new AppVersion(
+                100 + number,
+                number,
+                ADA,
+                FakeAgent.NOW,
+                DIGEST,
+                7,
+                new Requirements("shiny", "", ""),
+                Optional.of(release));
+        app = app.with(app.history().with(version));
+        return version;
+    }
+
+    private Deployment begin(int version, boolean activates) {
+        Deployment deployment = new Deployment(
+                "d" + app.history().deployments().size(),
+                version,
+                ADA,
+                app.history().nextTime(FakeAgent.NOW),
+                activates,
+                Optional.empty(),
+                new Deployment.Outcome(Deployment.State.SUCCEEDED, "", Optional.of(DIGEST)));
+        app = app.with(app.history().with(deployment));
+        return deployment;
+    }
+
+    @Override
+    public void requirePublisher(Principal who) {}
+
+    @Override
+    public boolean mayPublish(Principal who) {
+        return true;
+    }
+
+    @Override
+    public long mostBytes() {
+        return 1024;
+    }
+
+    @Override
+    public boolean isPathMode() {
+        return true;
+    }
+
+    @Override
+    public Optional<PublishedApp> byGuid(String guid) {
+        return Optional.of(app).filter(it -> it.guid().equals(guid));
+    }
+
+    @Override
+    public List<PublishedApp> managed(Principal who) {
+        return who.isAdmin() || app.owners().contains(who.user()) ? List.of(app) : List.of();
+    }
+
+    @Override
+    public PublishedApp find(Principal who, String name) throws PublishRefusal {
+        return managed(who).stream()
+                .filter(it -> it.guid().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new PublishRefusal(404, "there is no such app"));
+    }
+
+    @Override
+    public PublishedApp create(Asker asker, String name, String title) {
+        return app;
+    }
+
+    @Override
+    public PublishedApp rename(Asker asker, String which, String name, String title) {
+        return app = app.named(new AppNames(name, title, app.app()), FakeAgent.NOW);
+    }
+
+    @Override
+    public PublishedApp setVariables(Asker asker, String which, Map<String, Optional<SecretValue>> changes) {
+        return app = app.setting(changes, FakeAgent.NOW);
+    }
+
+    @Override
+    public PublishedApp permit(Asker asker, PublishedApp seen, Permissions permissions) {
+        return app = app.permitting(permissions, FakeAgent.NOW);
+    }
+
+    @Override
+    public PublishedApp trust(Asker asker, String which, boolean trusted) {
+        return app = app.trusting(trusted, FakeAgent.NOW);
+    }
+
+    @Override
+    public void delete(Asker asker, String which) {
+        deleted = true;
+    }
+
+    @Override
+    public AppVersion upload(Asker asker, String which, InputStream bundle) {
+        return add();
+    }
+
+    @Override
+    public Deployment deploy(Asker asker, String which, OptionalInt version, boolean activates) {
+        return begin(version.orElse(app.history().versions().getFirst().id()), activates);
+    }
+
+    @Override
+    public Task await(Principal who, String deployment, int first, Duration wait) {
+        throw new AssertionError("who only looks on gives no deployment up");
+    }
+
+    @Override
+    public Task watch(Principal who, String deployment, int first, Duration wait) {
+        return new Task(app, app.history().deployment(deployment).orElseThrow(), List.of("Done."), first + 1);
+    }
+}

@@ -1,0 +1,46 @@
+package org.carrel.support;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.zip.GZIPOutputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarConstants;
+import org.apache.commons.compress.archivers.zip.ZipEncodingHelper;
+
+/// Archives as no tool would write them: a header says whatever the test wants, and nothing has to follow it.
+public final class TarGz {
+    private final ByteArrayOutputStream packed = new ByteArrayOutputStream();
+    private final GZIPOutputStream to;
+
+    public TarGz() throws IOException {
+        to = new GZIPOutputStream(packed);
+    }
+
+    public TarGz file(String name, String text) throws IOException {
+        byte[] content = text.getBytes(StandardCharsets.UTF_8);
+        header(name, TarConstants.LF_NORMAL, content.length, "");
+        to.write(content);
+        return zeros(-content.length & 511);
+    }
+
+    public TarGz header(String name, byte type, long size, String link) throws IOException {
+        TarArchiveEntry entry = new TarArchiveEntry(name, type, true);
+        entry.setSize(size);
+        entry.setLinkName(link);
+        byte[] block = new byte[512];
+        entry.writeEntryHeader(block, ZipEncodingHelper.getZipEncoding("UTF-8"), true);
+        to.write(block);
+        return this;
+    }
+
+    public TarGz zeros(int count) throws IOException {
+        to.write(new byte[count]);
+        return this;
+    }
+
+    public byte[] bytes() throws IOException {
+        zeros(1024).to.close();
+        return packed.toByteArray();
+    }
+}
