@@ -7,7 +7,6 @@ HASH='$2y$10$J9Hq2eMk0cVnT4sXw7ZbUu2rgJKt/J2W.9wU55L9EQhj1sVE5pkDG'
 build_carrel() {
     [ -z "${CARREL_BENCH_PROGRAM:-}" ] && program=$root/carrel || program=$CARREL_BENCH_PROGRAM
     if [ $target != gateway ]; then "$program" build; else harness_classes; fi
-    jdk=$(jdk_home)
 }
 
 # Where ./carrel finds its JDK, ours does too.
@@ -18,7 +17,16 @@ jdk_home() {
     dirname "$(dirname "$(readlink -f "$(command -v java)")")"
 }
 
-start_carrel() { if [ $target = up ]; then start_up; else start_harness; fi; }
+# With a certificate Carrel leads plain requests to https, so its face with TLS is an instance of its own.
+start_carrel() {
+    if [ $target != up ]; then start_harness; return; fi
+    ! wants_plain || start_up carrel "$CARREL_PORT"
+    ! wants_tls || start_up carrel-tls "$(tls_port "$CARREL_PORT")"
+}
+
+cookie_of() { # $1: face; one of about that length where it doesn't run
+    if [ -s "$work/$1.routes" ]; then awk 'NR == 1 { print $4 }' "$work/$1.routes"; else printf 'carrel_portal=%0120d\n' 0; fi
+}
 
 # ---- as users run it: carrel up, sign-in, agent, one session of kind web for each origin, metrics, limits
 settings() { # $1: port, $2: name of the state below $work, $3: more of the node
@@ -33,7 +41,7 @@ run-directory: $work/$2/run
 node: {${3:-}capacity: {cpu: 16, starts: 4}}
 apps-directory: $work/$2/apps
 apps:
-  faithful: {kind: shiny, path: $work/faithful, memory: 300M}
+  faithful: {kind: shiny, path: $work/faithful, memory: 300M${FAITHFUL:-}}
 END
     i=0
     while [ $i -lt $ORIGINS ]; do
@@ -46,22 +54,29 @@ END
 
 mark_of() { awk -v i="$1" 'BEGIN { printf "%c", 48 + i }' </dev/null; }
 
-start_up() {
-    # sessions run as users of their own and must be able to run it, wherever this tree lies
+# Sessions run as users of their own and must be able to run them, wherever this tree lies.
+share_programs() {
     cp "$load" "$work/load"
     load=$work/load
     mkdir -p "$work/faithful"
     cp "$root"/bench/lib/faithful.R "$work/faithful/app.R"
     chmod 755 "$work/load" "$work/faithful"
-    settings "$CARREL_PORT" up >"$work/carrel.yaml"
-    taskset -c 1 "$program" up --config "$work/carrel.yaml" >"$out/carrel.log" 2>&1 &
-    carrel_pid=$!
-    echo "127.0.0.1:$CARREL_PORT" >"$work/carrel.to"
-    wait_for "carrel up (see $out/carrel.log)" "$load" call --to "$(to carrel)" --path /health/ready
-    sign_in
-    begin_sessions
-    javas_of $carrel_pid >"$work/carrel.pids"
-    echo $carrel_pid >"$work/carrel.jvm"
+}
+
+start_up() { # $1: face, $2: port, $3: other cores than 1
+    {
+        settings "$2" "$1"
+        [ "$1" = carrel ] || echo "tls: {certificate: $work/site.crt, key: $work/site.key}"
+    } >"$work/$1.yaml"
+    taskset -c "${3:-1}" "$program" up --config "$work/$1.yaml" >"$out/$1.log" 2>&1 &
+    jvm=$!
+    carrel_pid="${carrel_pid:-} $jvm"
+    echo "127.0.0.1:$2" >"$work/$1.to"
+    wait_for "carrel up (see $out/$1.log)" load_at "$1" call --path /health/ready
+    sign_in "$1"
+    begin_sessions "$1"
+    javas_of $jvm >"$work/$1.pids"
+    echo $jvm >"$work/$1.jvm"
 }
 
 # The JVM, and its starter when it runs as root; comma-separated
@@ -81,42 +96,49 @@ children_of() {
     done
 }
 
-sign_in() {
-    "$load" call --to "$(to carrel)" --method POST --path /api/v1/tokens --body '{"expiresIn":7200}' \
+sign_in() { # $1: face
+    load_at "$1" call --method POST --path /api/v1/tokens --body '{"expiresIn":7200}' \
         --basic "$(printf 'bench:%s' "$PASSWORD" | base64 -w0)" >"$work/token.json" || { cat "$work/token.json" >&2; die "no token"; }
     token=$(sed -n 's/.*"token":"\([^"]*\)".*/\1/p' "$work/token.json")
+    echo "$token" >"$work/$1.token"
     # and as a browser does: by the form, for the cookie that every request of the load carries
-    cookie=$("$load" call --to "$(to carrel)" --method POST --path /sign-in --head yes --origin "http://$(to carrel)" \
-        --form "user=bench&password=$PASSWORD&next=%2F" | sed -n 's/^[Ss]et-[Cc]ookie: \(carrel_portal=[^;]*\);.*/\1/p' | tr -d '\r')
+    case $1 in *-tls) scheme=https ;; *) scheme=http ;; esac
+    cookie=$(load_at "$1" call --method POST --path /sign-in --head yes --origin "$scheme://$(to "$1")" \
+        --form "user=bench&password=$PASSWORD&next=%2F" | sed -n 's/^[Ss]et-[Cc]ookie: \([^=]*carrel_portal=[^;]*\);.*/\1/p' | tr -d '\r')
     [ -n "$cookie" ] || { say "signing in gave no cookie; the load carries a bearer token"; cookie=Bearer:$token; }
 }
 
-begin_sessions() {
-    i=0
-    while [ $i -lt $ORIGINS ]; do
-        "$load" call --to "$(to carrel)" --method POST --path /api/v1/sessions --token "$token" --body "{\"app\":\"b$i\"${ON:-}}" \
-            >"$work/session.json" || { cat "$work/session.json" >&2; die "session $i was not begun"; }
-        id=$(sed -n 's/.*"id":"\([a-z2-7]*\)".*/\1/p' "$work/session.json")
-        echo "$id" >>"$work/carrel.sessions"
-        printf '%s /s/%s %s %s\n' "$(to carrel)" "$id" "$(mark_of $i)" "$cookie" >>"$work/carrel.routes"
-        i=$((i + 1))
-    done
-    while read -r id; do wait_for "session $id" session_is ready "$id" "$(to carrel)"; done <"$work/carrel.sessions"
+begin_session() { # $1: face, $2: app, $3: name; prints the id
+    load_at "$1" call --method POST --path /api/v1/sessions --token "$token" --body "{\"app\":\"$2\",\"name\":\"${3:-default}\"${ON:-}}" \
+        >"$work/session.json" || { cat "$work/session.json" >&2; die "no session of $2 was begun"; }
+    sed -n 's/.*"id":"\([a-z2-7]*\)".*/\1/p' "$work/session.json" | tee -a "$work/$1.sessions"
 }
 
-session_is() { # $1: state, $2: id, $3: host:port
-    "$load" call --to "$3" --path "/api/v1/sessions/$2" --token "$token" | grep -q "\"state\":\"$1\""
+begin_sessions() { # $1: face
+    i=0
+    : >"$work/$1.sessions"
+    while [ $i -lt $ORIGINS ]; do
+        id=$(begin_session "$1" "b$i")
+        printf '%s /s/%s %s %s\n' "$(to "$1")" "$id" "$(mark_of $i)" "$cookie" >>"$work/$1.routes"
+        i=$((i + 1))
+    done
+    while read -r id; do wait_for "session $id" is_ready "$1" "$id"; done <"$work/$1.sessions"
+}
+
+is_ready() { # $1: face, $2: id
+    load_at "$1" call --path "/api/v1/sessions/$2" --token "$token" | grep -q '"state":"ready"'
 }
 
 # Sessions outlive Carrel, so they are stopped first; what is left of our own backend then ends by its pid.
 stop_carrel() {
     [ $target != rserve ] || stop_front
-    if [ -n "${carrel_pid:-}" ] && [ -s "$work/carrel.sessions" ] && [ -n "${token:-}" ]; then
+    for side in carrel carrel-tls; do
+        [ -s "$work/$side.sessions" ] || continue
         while read -r id; do
-            "$load" call --to "$(to carrel)" --method DELETE --path "/api/v1/sessions/$id" --token "$token" >/dev/null 2>&1 || true
-        done <"$work/carrel.sessions"
+            load_at $side call --method DELETE --path "/api/v1/sessions/$id" --token "$(cat "$work/$side.token")" >/dev/null 2>&1 || true
+        done <"$work/$side.sessions"
         sleep 1
-    fi
+    done
     for pid in ${carrel_pid:-} ${second_pid:-}; do kill "$pid" 2>/dev/null || true; done
     [ ! -x "$work/load" ] || for pid in $(load=$work/load pids_of_load | tr , ' '); do kill "$pid" 2>/dev/null || true; done
 }

@@ -87,11 +87,6 @@ END
 # n1 has the gateway that is asked, n2 all the sessions.
 start_carrel_pair() {
     [ "$(id -u)" -eq 0 ] || die "a cluster key wants root: run bench/run --hop as root"
-    cp "$load" "$work/load"
-    load=$work/load
-    mkdir -p "$work/faithful"
-    cp "$root"/bench/lib/faithful.R "$work/faithful/app.R"
-    chmod 755 "$work/load" "$work/faithful"
     "$program" init --key "$work/key" --name bench >"$out/init.log" 2>&1 || { cat "$out/init.log" >&2; die "no cluster key"; }
     pids=
     for n in 2 1; do
@@ -106,9 +101,9 @@ start_carrel_pair() {
         wait_for "carrel up of n$n (see $out/carrel-n$n.log)" "$load" call --to "127.0.0.1:$((CARREL_PORT + n - 1))" --path /health/ready
     done
     echo "127.0.0.1:$CARREL_PORT" >"$work/carrel.to"
-    sign_in
+    sign_in carrel
     wait_for "n1 to see n2" sees_both
-    ON=', "node":"n2"' begin_sessions
+    ON=', "node":"n2"' begin_sessions carrel
     javas_of "$carrel_pid" "$second_pid" >"$work/carrel.pids"
     echo $carrel_pid >"$work/carrel.jvm"
 }

@@ -1,4 +1,4 @@
-# Gets what the bench needs; sourced by bench/run. Says what and why; installs only as root and unless --no-install.
+# Gets what the bench needs; sourced by bench/run and bench/idle. Says what and why; installs only as root and unless --no-install.
 
 missing=
 
@@ -6,16 +6,32 @@ need() { # $1: program, $2: package, $3: why
     command -v "$1" >/dev/null 2>&1 || [ -x "/usr/sbin/$1" ] || { say "  $2: $3"; missing="$missing $2"; }
 }
 
+need_header() { # $1: header, $2: package, $3: why
+    [ -e "/usr/include/$1" ] || { say "  $2: $3"; missing="$missing $2"; }
+}
+
+need_for_load() {
+    need gcc "gcc libc6-dev" "compiles bench/load, the backend and load"
+    need_header openssl/ssl.h libssl-dev "TLS for bench/load"
+    need_header nghttp2/nghttp2.h libnghttp2-dev "HTTP/2 for bench/load"
+}
+
 install_parts() {
     missing=
-    need gcc "gcc libc6-dev" "compiles bench/load, the backend and load"
+    need_for_load
     need taskset util-linux "keeps a proxy on one core"
-    [ -z "${need_for_hop:-}" ] || need openssl openssl "makes the certificates between two hops"
+    need openssl openssl "makes certificates"
     [ $target != rserve ] || need Rscript "r-base-core r-cran-rserve" "what is asked"
+    [ $target != replay ] || need Rscript "r-base-core r-cran-shiny" "the app that is replayed"
+    [ $target != replay ] || need chromium chromium "records a session"
     need nginx nginx-light "a peer"
     need haproxy haproxy "a peer"
     need node nodejs "runs configurable-http-proxy"
     need npm npm "fetches configurable-http-proxy"
+    install_missing
+}
+
+install_missing() {
     [ -z "$missing" ] && return 0
     [ "$install" = yes ] || die "missing:$missing (not installed because of --no-install)"
     [ "$(id -u)" -eq 0 ] && command -v apt-get >/dev/null || die "as root: apt-get install --no-install-recommends$missing"
@@ -41,5 +57,6 @@ install_chp() {
 compile_load() {
     load=$out/load
     # -O2 and nothing machine-specific: the figures shall not depend on where it was compiled
-    gcc -std=gnu11 -O2 -Wall -Wextra -o "$load" "$root"/bench/load/*.c || die "bench/load does not compile"
+    gcc -std=gnu11 -O2 -Wall -Wextra -o "$load" "$root"/bench/load/*.c -lssl -lcrypto -lnghttp2 ||
+        die "bench/load does not compile; it needs: apt-get install gcc libc6-dev libssl-dev libnghttp2-dev"
 }

@@ -28,7 +28,7 @@ END {
     $0 = machine
     printf "%s, %d cores, Linux %s, %s; Carrel %s, HAProxy %s, nginx %s, wstunnel %s, JDK %s; %s form.\n\n", text("cpu"), value("cores"),
         text("kernel"), substr(text("date"), 1, 10), text("commit"), text("haproxy"), text("nginx"), text("wstunnel"), text("java"), text("form")
-    printf "Medians [lowest-highest]; less is better. The last columns are Carrel's median by the peer's.\n\n"
+    printf "Medians [lowest-highest]; less is better. The last columns are Carrel's by the peer's, the median of the rounds.\n\n"
     print "| | nothing between | HAProxy | WebSocket tunnel | Carrel | / HAProxy | / tunnel |\n|---|---|---|---|---|---|---|"
     split("eval get put p50 added", order, " ")
     for (t = 1; t in order; t++) {
@@ -39,7 +39,7 @@ END {
         results = results (results == "" ? "" : ",") sprintf("\"%s\":{\"haproxy\":%.4f,\"carrel\":%.4f,\"tunnel\":%.4f}", test,
             median("haproxy", test), median("carrel", test), median("tunnel", test))
     }
-    print "\n| line | measured | wanted, at most | |\n|---|---|---|---|"
+    verdict_head()
     judge("CPU of small evals, of HAProxy's", ratio("eval", "haproxy"), "1.15", "x")
     judge("CPU of vectors from R, of HAProxy's", ratio("get", "haproxy"), "1.00", "x")
     judge("CPU of vectors to R, of HAProxy's", ratio("put", "haproxy"), "1.00", "x")

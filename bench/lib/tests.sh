@@ -9,21 +9,48 @@ pids_of_load() {
 
 to() { cat "$work/$1.to"; }
 
+PLAIN_TESTS='http16 http64 http256 1m ws'
+
+wants_plain() {
+    for wanted in $tests; do ! among "$wanted" "$PLAIN_TESTS idle" || return 0; done
+    return 1
+}
+
+face_for() { if among "$2" "$TLS_TESTS"; then echo "$1-tls"; else echo "$1"; fi; } # $1: proxy, $2: test
+
+# Whoever has the face for it; for the verdicts alone only the peer that the line names.
+takes_part() { # $1: proxy, $2: test
+    if among "$2" "$PLAIN_TESTS"; then wants_plain || return 1; fi
+    [ -e "$work/$(face_for "$1" "$2").to" ] && [ ! -e "$work/$1.$2.unspoken" ] || return 1
+    [ "$form" = verdict ] || return 0
+    case $1/$2 in carrel/* | haproxy/1m) return 0 ;; nginx/1m | haproxy/*) return 1 ;; esac
+}
+
 # $1: proxy, $2: test, $3: seconds, $4: repeat; 0 is for warming and is not written down
 measure() {
     case $2 in
+    https) set -- "$@" http --path 1k --connections 64 ;;
     http*) set -- "$@" http --path 1k --connections "${2#http}" ;;
     1m) set -- "$@" http --path 1m --connections 8 ;;
-    ws) set -- "$@" ws --connections 64 ;;
+    ws | wss) set -- "$@" ws --connections 64 ;;
+    h2) set -- "$@" h2 --connections 8 --streams 8 ;;
+    handshake) set -- "$@" http --path 1k --connections 16 --handshakes full ;;
+    resumed) set -- "$@" http --path 1k --connections 16 --handshakes resumed ;;
     esac
-    proxy=$1 test=$2 for_seconds=$3 repeat=$4
+    proxy=$1 test=$2 for_seconds=$3 repeat=$4 at=$(face_for "$1" "$2")
     shift 4
     # few large answers over 1,000 routes would meet no kept connection of a session; all get the same few routes
-    head -n $ORIGINS "$work/$proxy.routes" >"$work/few.routes"
-    routes=$work/$proxy.routes
+    head -n $ORIGINS "$work/$at.routes" >"$work/few.routes"
+    routes=$work/$at.routes
     [ "$test" != 1m ] || routes=$work/few.routes
-    taskset -c 0 "$load" "$@" --to "$(to "$proxy")" --routes "$routes" --seconds "$for_seconds" \
-        --cpu "$(cat "$work/$proxy.pids")" --ours "$ours_pids" >"$work/one" 2>"$work/one.err" || {
+    # not counted: since its last turn a proxy may have closed its idle connections to the origins
+    case $repeat/$test in 0/*) ;; */http*) load_at "$at" "$@" --routes "$routes" --requests 4000 >/dev/null 2>&1 || true ;; esac
+    load_at "$at" "$@" --routes "$routes" --seconds "$for_seconds" \
+        --cpu "$(cat "$work/$at.pids")" --ours "$ours_pids" >"$work/one" 2>"$work/one.err" || {
+        if [ "$repeat" = 0 ] && grep -q 'does not speak h2' "$work/one.err"; then
+            echo "{\"unspoken\":\"$proxy\"}" | tee "$work/$proxy.$test.unspoken" >>"$out/raw.jsonl"
+            return
+        fi
         head -n 20 "$work/one.err" >&2
         cat "$work/one" >&2
         die "$proxy failed in $test: a wrong answer is not a result"
@@ -36,16 +63,19 @@ undisturbed() {
     sed -n 's/.*"seconds":\([0-9.]*\).*"others_s":\([0-9.]*\).*/\1 \2/p' "$work/one" | awk '{ exit !($2 <= 0.16 * $1) }'
 }
 
-# Carrel twice: what a compiler learns from one kind of traffic it must partly unlearn with the next. Two programs that
-# share a core have half of it each to compile with, so they are given twice the time.
+# Java twice: what a compiler learns from one kind of traffic it must partly unlearn with the next. Two programs that
+# share a core have half of it each to compile with, so they are given twice the time. Handshakes are few in a second, and
+# come twice in a round.
 warm_up() {
     say "warming up"
-    for proxy in $proxies; do
+    for warmed in $proxies; do
         rounds=1 length=1
-        [ "$proxy" != carrel ] || rounds="1 2" length=$warm
-        [ "$proxy" != carrel ] || [ "$target" != hop ] || length=$((2 * warm))
+        ! among "$warmed" 'carrel undertow' || rounds="1 2" length=$warm
+        [ "$warmed" != carrel ] || [ "$target" != hop ] || length=$((2 * warm))
         for round in $rounds; do
-            for kind in http16 http64 1m ws http64; do measure "$proxy" $kind $length 0; done
+            for kind in http16 http64 1m ws http64 handshake resumed https h2 wss handshake; do
+                ! takes_part "$warmed" $kind || measure "$warmed" $kind $length 0
+            done
         done
     done
 }
@@ -56,6 +86,7 @@ run_traffic() {
     while [ $repeat -le "$repeats" ]; do
         for now in "$@"; do
             for one in $proxies; do
+                takes_part "$one" "$now" || continue
                 again=0
                 measure "$one" "$now" "$seconds" "$repeat"
                 until undisturbed || [ $again -ge 2 ] || [ "$form" = quick ]; do
@@ -80,14 +111,15 @@ rss_kb() { # of comma-separated pids, together
 # that live in it are told beside.
 settle() {
     sleep 1
-    [ "$1" = carrel ] || return 0
-    "$jdk/bin/jcmd" "$(cat "$work/carrel.jvm")" GC.run >/dev/null
-    "$jdk/bin/jcmd" "$(cat "$work/carrel.jvm")" GC.run >/dev/null
+    [ -e "$work/$1.jvm" ] || return 0
+    "$jdk/bin/jcmd" "$(cat "$work/$1.jvm")" GC.run >/dev/null
+    "$jdk/bin/jcmd" "$(cat "$work/$1.jvm")" GC.run >/dev/null
 }
 
 live_heap_kb() {
     [ "$1" = carrel ] || { echo 0; return; }
-    "$jdk/bin/jcmd" "$(cat "$work/carrel.jvm")" GC.heap_info | sed -n 's/.* used \([0-9]*\)K.*/\1/p' | head -n 1
+    "$jdk/bin/jcmd" "$(cat "$work/carrel.jvm")" GC.heap_info | sed -n 's/.* total .* used \([0-9]*\)K.*/\1/p' |
+        awk '{ sum += $1 } END { print sum + 0 }' # of all generations
 }
 
 run_idle() {
@@ -136,12 +168,32 @@ run_start() {
     say "starts done"
 }
 
+# A node of a cluster beside JupyterHub, by bench/idle; before anything else runs.
+run_node() {
+    set -- --only cluster --starts 1 --seconds 20
+    [ "$install" = yes ] || set -- "$@" --no-install
+    "$root/bench/idle" "$@" >/dev/null || die "bench/idle failed"
+    awk -F ' *[|] *' '
+        function share(heading,   figures) {
+            split($column[heading], figures, / of |: /)
+            if (!(figures[2] > 0)) exit
+            return figures[1] / figures[2]
+        }
+        $2 == "node" { for (i = 3; i < NF; i++) column[$i] = i }
+        $2 == "cluster" && column["resident, MB"] && column["CPU, % of a core"] {
+            memory = share("resident, MB"); cpu = share("CPU, % of a core")
+            printf "{\"test\":\"node\",\"memory\":%.2f,\"cpu\":%.2f}\n", memory, cpu
+            found = 1
+        }
+        END { exit !found }' "$out/idle.md" >>"$out/raw.jsonl" || die "$out/idle.md has no figures of both a cluster's node and its peer"
+}
+
 report() { # $1: another table than that of web apps
     {
         echo "{\"machine\":{\"cpu\":\"$(sed -n 's/^model name[^:]*: //p' /proc/cpuinfo | head -n 1)\",\"cores\":$(getconf _NPROCESSORS_ONLN)," \
             "\"kernel\":\"$(uname -r)\",\"date\":\"$(date -u +%Y-%m-%dT%H:%M:%SZ)\",\"load1\":$(cut -d' ' -f1 /proc/loadavg)," \
             "\"form\":\"$form\",\"target\":\"$target\",\"commit\":\"$(git -C "$root" describe --always --dirty --exclude='*' 2>/dev/null || echo unknown)\"," \
-            "\"nginx\":\"$(nginx_version)\",\"haproxy\":\"$(haproxy_version)\",\"chp\":\"$CHP_VERSION\",\"wstunnel\":\"${WSTUNNEL_VERSION:-}\",\"java\":\"$("${jdk:-/usr}/bin/java" -version 2>&1 | sed -n 's/.*version "\([^"]*\)".*/\1/p')\"}}"
+            "\"nginx\":\"$(nginx_version)\",\"haproxy\":\"$(haproxy_version)\",\"chp\":\"$CHP_VERSION\",\"undertow\":\"$UNDERTOW_VERSION\",\"wstunnel\":\"${WSTUNNEL_VERSION:-}\",\"java\":\"$("${jdk:-/usr}/bin/java" -version 2>&1 | sed -n 's/.*version "\([^"]*\)".*/\1/p')\"}}"
         cat "$out/raw.jsonl"
     } >"$work/all.jsonl"
     awk -v json="$out/result.json" -f "$root/bench/lib/medians.awk" -f "$root/bench/lib/${1:-report}.awk" "$work/all.jsonl" >"$out/result.md"

@@ -1,6 +1,7 @@
 /* load http: a closed loop. Every connection has one request on its way, each to the next route.
  *
  *   --to HOST:PORT --routes FILE --path 1k|64k|1m --connections N [--seconds S | --requests N] [--cpu PID,PID --ours PID,PID]
+ *   --handshakes full|resumed   with --tls: every request comes on a new connection; a resumed one by the ticket of the last
  *
  * All connections stand before the clock starts. The answer is checked: 200, one Content-Length of the right value, the
  * mark of the origin that the route leads to, the ends of every piece read, and the last byte.
@@ -17,13 +18,15 @@
 typedef struct { char *bytes; size_t length; char mark; } Prepared;
 
 typedef struct {
-    int fd, last; /* the answer said that the connection ends with it */
-    char mark;
+    Wire wire;
+    int shaking, last; /* last: the answer said that the connection ends with it */
     uint64_t since;
-    size_t head, body; /* bytes of head held; bytes of body read */
+    Body body;
+    size_t head; /* bytes of it held */
     char held[MAX_HEAD];
 } Client;
 
+static enum { KEPT, FULL, RESUMED } handshakes;
 static const char *to;
 static int epoll, ended_by, next_route, routes, complaints;
 static size_t wanted;
@@ -38,26 +41,48 @@ static void wrong(const char *what, const char *head, size_t length) {
     if (errors > 1000) die("more than 1,000 wrong answers");
 }
 
-static void ask(Client *client) {
-    if (ended_by || (most && asked >= most)) return;
+static void send_request(Client *client) {
     Prepared *next = &prepared[next_route = (next_route + 1) % routes];
-    asked++;
-    client->mark = next->mark;
-    client->head = client->body = 0;
-    client->since = now_ns();
-    if (write(client->fd, next->bytes, next->length) != (ssize_t)next->length) wrong("could not send", next->bytes, 60);
+    client->body = (Body){.wanted = wanted, .mark = next->mark};
+    client->head = 0;
+    if (!wire_send(&client->wire, next->bytes, next->length)) wrong("could not send", next->bytes, 60);
 }
 
-static void dial(Client *client) {
-    client->fd = dial_tcp(to);
-    if (client->fd < 0) die("can't connect to %s: %s", to, strerror(errno));
-    nonblocking(client->fd);
-    watch(epoll, EPOLL_CTL_ADD, client->fd, EPOLLIN, client);
+static void adopt(Client *client, Wire wire) {
+    client->wire = wire;
+    nonblocking(wire.fd);
+    watch(epoll, EPOLL_CTL_ADD, wire.fd, EPOLLIN, client);
+}
+
+static void dial(Client *client) { adopt(client, wire_to(0, to)); }
+
+static void shake(Client *client) {
+    int done = wire_shake(&client->wire);
+    if (done < 0) die("a handshake with %s failed", to);
+    client->shaking = !done;
+    if (done) send_request(client);
+}
+
+static void shake_anew(Client *client) {
+    Wire next = wire_on(dial_tcp(to), handshakes == RESUMED ? &client->wire : NULL);
+    if (next.fd < 0) die("can't connect to %s: %s", to, strerror(errno));
+    wire_close(&client->wire);
+    adopt(client, next);
+    shake(client);
+}
+
+static void ask(Client *client) {
+    if (ended_by || (most && asked >= most)) return;
+    int used = client->body.read > 0; /* tickets come before the first answer */
+    asked++;
+    client->since = now_ns();
+    if (handshakes != KEPT && used) shake_anew(client);
+    else send_request(client);
 }
 
 static void again(Client *client, const char *what) {
     wrong(what, client->held, client->head);
-    close(client->fd);
+    wire_close(&client->wire);
     dial(client);
     ask(client);
 }
@@ -70,25 +95,14 @@ static int sound(const char *head, size_t length) {
     return field && strtoul(field + sizeof name - 1, NULL, 10) == wanted && !strcasestr(field + 1, name);
 }
 
-/* @return 0 when the answer is wrong */
-static int take_body(Client *client, const char *part, size_t length) {
-    if (length == 0) return 1;
-    size_t end = client->body + length;
-    if (end > wanted) return 0;
-    if (client->body == 0 ? part[0] != client->mark : part[0] != 'x' && !(end == wanted && length == 1)) return 0;
-    if (part[length - 1] != (end == wanted ? 'z' : end == 1 ? client->mark : 'x')) return 0;
-    client->body = end;
-    bytes += length;
-    return 1;
-}
-
 static void turn(Client *client) {
-    ssize_t got = read(client->fd, piece, sizeof piece - 1);
+    if (client->shaking) return shake(client);
+    ssize_t got = wire_read(&client->wire, piece, sizeof piece - 1);
     if (got < 0 && (errno == EAGAIN || errno == EINTR)) return;
     if (got <= 0) return again(client, "closed before the end of an answer");
     const char *part = piece;
     size_t length = (size_t)got;
-    if (client->body == 0 && (client->head < 4 || memcmp(client->held + client->head - 4, "\r\n\r\n", 4) != 0)) {
+    if (client->body.read == 0 && (client->head < 4 || memcmp(client->held + client->head - 4, "\r\n\r\n", 4) != 0)) {
         size_t before = client->head, room = MAX_HEAD - 1 - before, copied = length < room ? length : room;
         memcpy(client->held + before, part, copied);
         client->held[before + copied] = 0;
@@ -101,12 +115,13 @@ static void turn(Client *client) {
         part += client->head - before;
         length -= client->head - before;
     }
-    if (!take_body(client, part, length)) return again(client, "wrong body");
-    if (client->body < wanted) return;
+    if (!take_body(&client->body, part, length)) return again(client, "wrong body");
+    bytes += length;
+    if (client->body.read < wanted) return;
     note(&histogram, (now_ns() - client->since) / 1000);
     requests++;
     if (client->last) {
-        close(client->fd);
+        wire_close(&client->wire);
         dial(client);
     }
     ask(client);
@@ -128,6 +143,9 @@ int http_load(int argc, char **argv) {
     long connections = number(argc, argv, "--connections", 64), seconds = number(argc, argv, "--seconds", 2);
     most = (uint64_t)number(argc, argv, "--requests", 0);
     to = option(argc, argv, "--to", "127.0.0.1:8080");
+    const char *anew = option(argc, argv, "--handshakes", NULL);
+    handshakes = !anew ? KEPT : strcmp(anew, "resumed") == 0 ? RESUMED : FULL;
+    if (anew && !option(argc, argv, "--tls", NULL)) die("--handshakes needs --tls CERTIFICATE");
     wanted = strcmp(path, "1m") == 0 ? 1 << 20 : strcmp(path, "64k") == 0 ? 64 << 10 : 1 << 10;
     prepare(option(argc, argv, "--routes", NULL), path);
     epoll = epoll_create1(EPOLL_CLOEXEC);

@@ -52,6 +52,16 @@ static Reply reply(char mark, size_t body) {
     return made;
 }
 
+int take_body(Body *body, const char *part, size_t length) {
+    if (length == 0) return 1;
+    size_t end = body->read + length;
+    if (end > body->wanted) return 0;
+    if (body->read == 0 ? part[0] != body->mark : part[0] != 'x' && !(end == body->wanted && length == 1)) return 0;
+    if (part[length - 1] != (end == body->wanted ? 'z' : end == 1 ? body->mark : 'x')) return 0;
+    body->read = end;
+    return 1;
+}
+
 static void leave(Peer *peer) {
     close(peer->fd);
     free(peer->in);
@@ -181,20 +191,16 @@ static void open_door(int fd, char mark) {
     watch(epoll, EPOLL_CTL_ADD, fd, EPOLLIN, door);
 }
 
-/* --unix PATH and --tcp PORT, either or both; --count N: PATH0..PATHn-1 and PORT..PORT+n-1 with marks a, b, c ... */
+/* --unix PATH and --tcp PORT, either or both */
 int serve(int argc, char **argv) {
     const char *path = option(argc, argv, "--unix", NULL), *mark = option(argc, argv, "--mark", "a");
-    long port = number(argc, argv, "--tcp", 0), count = number(argc, argv, "--count", 0);
+    long port = number(argc, argv, "--tcp", 0);
     if (!path && !port) die("serve needs --unix PATH or --tcp PORT");
     memset(tail, 'x', sizeof tail);
     tail[LARGEST - 1] = 'z';
     epoll = epoll_create1(EPOLL_CLOEXEC);
-    for (int i = 0; i < (count ? count : 1); i++) {
-        char numbered[200];
-        snprintf(numbered, sizeof numbered, count ? "%s%d" : "%s", path ? path : "", i);
-        if (path) open_door(listen_unix(numbered), (char)(mark[0] + i));
-        if (port) open_door(listen_tcp((int)port + i), (char)(mark[0] + i));
-    }
+    if (port) open_door(listen_tcp((int)port), mark[0]);
+    if (path) open_door(listen_unix(path), mark[0]);
     struct epoll_event events[MAX_EVENTS];
     while (1) {
         int n = epoll_wait(epoll, events, MAX_EVENTS, -1);

@@ -26,9 +26,9 @@ size_t request_for(const Route *route, const char *path, const char *extra, char
         "User-Agent: Mozilla/5.0 (X11; Linux x86_64; rv:128.0) Gecko/20100101 Firefox/128.0\r\n"
         "Accept: text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8\r\n"
         "Accept-Language: en-US,en;q=0.5\r\nAccept-Encoding: gzip, deflate, br\r\n"
-        "Referer: http://%s%s\r\nSec-Fetch-Dest: empty\r\nSec-Fetch-Mode: cors\r\nSec-Fetch-Site: same-origin\r\n"
+        "Referer: %s://%s%s\r\nSec-Fetch-Dest: empty\r\nSec-Fetch-Mode: cors\r\nSec-Fetch-Site: same-origin\r\n"
         "%s%s%s%s\r\n",
-        route->prefix, path, route->host, route->host, route->prefix,
+        route->prefix, path, route->host, wire_scheme(), route->host, route->prefix,
         none ? "" : bearer ? "Authorization: Bearer " : "Cookie: ",
         none ? "" : bearer ? route->cookie + 7 : route->cookie, none ? "" : "\r\n",
         extra);

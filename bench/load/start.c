@@ -3,7 +3,7 @@
  * load ready  --unix PATH | --tcp PORT [--path /] [--timeout S] [-- COMMAND ARG...]
  *     runs the command, asks every 2 ms until it answers 200, prints {"ms":...} since the spawn, ends the command
  * load start  --to HOST:PORT --host NAME --token T --app A
- *     POST /api/v1/sessions, asks every 2 ms until the state is ready, then for the session's first page; prints
+ *     POST /api/v1/sessions, follows its events until it is ready, then asks for the session's first page; prints
  *     {"ms":..., "page_ms":..., "id":...} since the POST; DELETEs the session and waits until it has ended
  * load call   --to HOST:PORT --path P [--host NAME --method M --token T | --basic BASE64 --body JSON | --form TEXT
  *             --origin O --head yes]
@@ -11,11 +11,11 @@
  */
 #define _GNU_SOURCE
 #include "load.h"
-#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -28,15 +28,15 @@ static int ask(int fd, const char *request, size_t length) {
     size_t held = 0;
     answer[0] = 0;
     if (fd < 0) return 0;
-    if (write(fd, request, length) == (ssize_t)length) {
-        struct pollfd patience = {fd, POLLIN, 0};
-        while (held < MAX_ANSWER && poll(&patience, 1, 10000) == 1) {
-            ssize_t got = read(fd, answer + held, MAX_ANSWER - held);
+    Wire wire = wire_on(fd, NULL);
+    if (wire_shake(&wire) == 1 && wire_send(&wire, request, length)) {
+        while (held < MAX_ANSWER) {
+            ssize_t got = wire_read(&wire, answer + held, MAX_ANSWER - held);
             if (got <= 0) break;
             answer[held += (size_t)got] = 0;
         }
     }
-    close(fd);
+    wire_close(&wire);
     return strncmp(answer, "HTTP/1.1 ", 9) == 0 ? atoi(answer + 9) : 0;
 }
 
@@ -101,6 +101,25 @@ static int field(const char *name, char *out, size_t room) {
     return 1;
 }
 
+/* As the waiting page does. @return whether it became ready, and did not end or stay silent */
+static int follow(const char *to, const char *host, const char *bearer, const char *path) {
+    char text[MAX_HEAD];
+    int length = snprintf(text, sizeof text, "GET %s/events HTTP/1.1\r\nHost: %s\r\nAuthorization: %s\r\n\r\n", path, host, bearer);
+    int fd = dial_tcp(to), is_ready = 0;
+    if (fd < 0 || write(fd, text, (size_t)length) != length) die("can't ask for the events of %s", path);
+    struct timeval patience = {.tv_sec = 120};
+    setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
+    for (size_t held = 0; !is_ready && held < MAX_ANSWER;) {
+        ssize_t got = read(fd, answer + held, MAX_ANSWER - held);
+        if (got <= 0) break;
+        answer[held += (size_t)got] = 0;
+        if (strncmp(answer, "HTTP/1.1 200", 12) != 0 || strstr(answer, "\"stage\":\"failed\"")) break;
+        is_ready = strstr(answer, "\"stage\":\"ready\"") != NULL;
+    }
+    close(fd);
+    return is_ready;
+}
+
 int start(int argc, char **argv) {
     const char *to = option(argc, argv, "--to", "127.0.0.1:8080"), *host = option(argc, argv, "--host", to);
     const char *app = option(argc, argv, "--app", "");
@@ -112,12 +131,7 @@ int start(int argc, char **argv) {
     if (status != 201 || !field("id", id, sizeof id)) die("asked for %s and got: %.600s", app, answer);
     snprintf(path, sizeof path, "/api/v1/sessions/%s", id);
     snprintf(page, sizeof page, "/s/%s/", id);
-    while (strcmp(state, "ready") != 0) {
-        usleep(2000);
-        request(dial_tcp(to), host, bearer, "GET", path, "");
-        if (!field("state", state, sizeof state) || strcmp(state, "ended") == 0 || ms_since(begun) > 120000)
-            die("%s did not become ready: %.1000s", app, answer);
-    }
+    if (!follow(to, host, bearer, path)) die("%s did not become ready: %.2000s", app, answer);
     double took = ms_since(begun);
     status = request(dial_tcp(to), host, bearer, "GET", page, "");
     double to_page = ms_since(begun);

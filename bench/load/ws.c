@@ -17,7 +17,8 @@
 #include <unistd.h>
 
 typedef struct {
-    int fd, waiting;
+    Wire wire;
+    int waiting;
     uint32_t turn;
     uint64_t since;
     size_t held;
@@ -37,7 +38,7 @@ static void wrong(const char *what) {
 
 static void payload_of(const Socket *socket, uint8_t *payload) {
     memset(payload, 'a' + (int)(socket->turn % 26), FRAME_BYTES);
-    memcpy(payload, &socket->fd, sizeof socket->fd);
+    memcpy(payload, &socket->wire.fd, sizeof socket->wire.fd);
     memcpy(payload + 4, &socket->turn, sizeof socket->turn);
 }
 
@@ -48,7 +49,7 @@ static void say(Socket *socket) {
     size_t length = put_frame(frame, 0x2, payload, FRAME_BYTES, mask);
     socket->since = now_ns();
     socket->waiting = 1;
-    if (write(socket->fd, frame, length) != (ssize_t)length) wrong("could not send a frame");
+    if (!wire_send(&socket->wire, frame, length)) wrong("could not send a frame");
 }
 
 /* Blocks: opening is not what is measured. */
@@ -58,21 +59,19 @@ static void handshake(Socket *socket, const char *to, const Route *route, int nu
     for (int i = 0; i < 22; i++) key[i] = letters[(unsigned)(number * 31 + i * 7 + number / 26) % 26];
     memcpy(key + 21, "A==", 4);
     accept_key(key, 24, expected);
-    snprintf(extra, sizeof extra, "Origin: http://%s\r\nConnection: keep-alive, Upgrade\r\nUpgrade: websocket\r\n"
-                                  "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: %s\r\n", route->host, key);
+    snprintf(extra, sizeof extra, "Origin: %s://%s\r\nConnection: keep-alive, Upgrade\r\nUpgrade: websocket\r\n"
+                                  "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: %s\r\n", wire_scheme(), route->host, key);
     size_t length = request_for(route, "/ws", extra, request, sizeof request), held = 0;
-    socket->fd = dial_tcp_from(number / 500, to); /* thousands of users don't come from one address */
-    if (socket->fd < 0) die("can't connect to %s: %s", to, strerror(errno));
-    if (write(socket->fd, request, length) != (ssize_t)length) die("can't send a handshake");
+    socket->wire = wire_to(number / 500, to); /* thousands of users don't come from one address */
+    if (!wire_send(&socket->wire, request, length)) die("can't send a handshake");
     while (held < 4 || memcmp(head + held - 4, "\r\n\r\n", 4) != 0) {
-        struct pollfd patience = {socket->fd, POLLIN, 0};
-        ssize_t got = poll(&patience, 1, 10000) == 1 ? read(socket->fd, head + held, 1) : -1;
+        ssize_t got = wire_read(&socket->wire, head + held, 1);
         if (got != 1 || ++held == sizeof head - 1) die("handshake %d broke off after: %.*s", number, (int)held, head);
     }
     head[held] = 0;
     if (strncmp(head, "HTTP/1.1 101 ", 13) != 0 || !strstr(head, expected)) die("handshake %d was refused: %.300s", number, head);
-    nonblocking(socket->fd);
-    watch(epoll, EPOLL_CTL_ADD, socket->fd, EPOLLIN, socket);
+    nonblocking(socket->wire.fd);
+    watch(epoll, EPOLL_CTL_ADD, socket->wire.fd, EPOLLIN, socket);
 }
 
 /* @return 0 when the socket is lost */
@@ -82,7 +81,7 @@ static int take_frame(Socket *socket, const Frame *frame) {
     if (frame->opcode == 0x9 && frame->length < 126) {
         size_t length = put_frame(pong, 0xA, payload, frame->length, mask);
         pings++;
-        return write(socket->fd, pong, length) == (ssize_t)length;
+        return wire_send(&socket->wire, pong, length);
     }
     if (frame->opcode == 0xA) return 1;
     payload_of(socket, expected);
@@ -96,13 +95,12 @@ static int take_frame(Socket *socket, const Frame *frame) {
 
 static void lose(Socket *socket) {
     wrong("a WebSocket was lost, or echoed something else");
-    close(socket->fd);
-    socket->fd = -1;
+    wire_close(&socket->wire);
     socket->waiting = 0;
 }
 
 static void turn(Socket *socket, int go_on) {
-    ssize_t got = read(socket->fd, socket->in + socket->held, sizeof socket->in - socket->held);
+    ssize_t got = wire_read(&socket->wire, socket->in + socket->held, sizeof socket->in - socket->held);
     if (got < 0 && (errno == EAGAIN || errno == EINTR)) return;
     if (got <= 0) return lose(socket);
     socket->held += (size_t)got;
@@ -148,7 +146,7 @@ static void rest(void) {
 
 static void echo_all(Socket *sockets, long n) {
     for (long i = 0; i < n; i++)
-        if (sockets[i].fd >= 0) say(&sockets[i]);
+        if (sockets[i].wire.fd >= 0) say(&sockets[i]);
     drain(sockets, n);
 }
 

@@ -1,0 +1,74 @@
+package org.carrel.e2e;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.carrel.e2e.MeteredCarrel.Cost;
+import org.carrel.e2e.MeteredCarrel.Size;
+import org.carrel.support.Needs;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Prints the table "Cost as work grows" of docs/benchmarks.md: `-Dcarrel.growth=all`, or rows such as `pages,nodes`.
+/// Each row has programs of its own, which have done its smallest work before they are measured.
+@Needs({Needs.Thing.ROOT, Needs.Thing.PERL})
+@EnabledIfSystemProperty(named = "carrel.growth", matches = ".+")
+class GrowthTest {
+    /// in which each other node is asked for its samples once
+    private static final Duration WINDOW = Duration.ofSeconds(10);
+
+    private static final Duration WARM_UP = Duration.ofSeconds(1);
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void all_work_is_done_and_its_cost_is_printed() throws Exception {
+        System.out.println("| work | n | CPU, ms | allocated, MB | sent, kB |");
+        for (GrowingWork row : rows(System.getProperty("carrel.growth"))) measure(row);
+    }
+
+    private static List<GrowingWork> rows(String wanted) {
+        if (wanted.equals("all")) return List.of(GrowingWork.values());
+        return Stream.of(wanted.toUpperCase(Locale.ROOT).split(","))
+                .map(GrowingWork::valueOf)
+                .toList();
+    }
+
+    private void measure(GrowingWork row) throws Exception {
+        Map<Size, List<Integer>> programs =
+                row.sizes.stream().collect(Collectors.groupingBy(row::size, LinkedHashMap::new, Collectors.toList()));
+        List<Cost> costs = new ArrayList<>();
+        for (Map.Entry<Size, List<Integer>> program : programs.entrySet())
+            try (MeteredCarrel at = new MeteredCarrel(Files.createTempDirectory(directory, "c"), program.getKey())) {
+                row.cost(at, row.sizes.getFirst(), WARM_UP);
+                for (int n : program.getValue()) {
+                    costs.add(row.cost(at, n, WINDOW));
+                    print(row, n, costs.getLast(), costs.getFirst());
+                }
+            }
+    }
+
+    private static void print(GrowingWork row, int n, Cost cost, Cost first) {
+        System.out.printf(
+                Locale.ROOT,
+                "| %s | %,d (%dx) | %,.0f (%.1fx) | %,.1f (%.1fx) | %,.0f (%.1fx) |%n",
+                row.name().toLowerCase(Locale.ROOT),
+                n,
+                n / row.sizes.getFirst(),
+                cost.cpuNanos() / 1e6,
+                cost.cpuNanos() / first.cpuNanos(),
+                cost.allocatedBytes() / 1e6,
+                cost.allocatedBytes() / first.allocatedBytes(),
+                cost.sentBytes() / 1e3,
+                cost.sentBytes() / first.sentBytes());
+    }
+}
