@@ -13,33 +13,42 @@ final class Outages {
     private static final Duration OF_INTEREST = Duration.ofMinutes(1);
 
     private final Duration start;
+    /// what is left of a start after the first answer
+    private final Duration settling;
     private final LongSupplier nanos;
     private final Map<SocketAddress, Outage> outages = new ConcurrentHashMap<>();
 
-    /// @param asked when somebody last found nobody there
-    private record Outage(long since, long asked) {}
+    /// @param asked when somebody last found nobody there; or, once it is over, when the first answer came
+    private record Outage(long since, long asked, boolean over) {}
 
     /// @param start how long a Carrel may take to start; who asks later is told at once
     /// @param nanos as `System.nanoTime`
     Outages(Duration start, LongSupplier nanos) {
         this.start = start;
+        this.settling = start.dividedBy(3);
         this.nanos = nanos;
     }
 
     void unavailable(SocketAddress door) {
         long now = nanos.getAsLong();
         outages.values().removeIf(outage -> now - outage.asked > OF_INTEREST.toNanos());
-        outages.merge(door, new Outage(now, now), (before, _) -> new Outage(before.since, now));
+        outages.merge(
+                door,
+                new Outage(now, now, false),
+                (before, fresh) -> before.over ? fresh : new Outage(before.since, now, false));
     }
 
     void answered(SocketAddress door) {
-        outages.remove(door);
+        outages.computeIfPresent(door, (_, it) -> it.over ? it : new Outage(it.since, nanos.getAsLong(), true));
     }
 
-    /// Whether nobody is there, but somebody may be back soon.
+    /// Whether somebody may be back there soon, or has only just come. A Carrel's first answer isn't the end of its
+    /// start: other calls take longer, and who failed before it asks again only after a pause.
     boolean isShort(SocketAddress door) {
         Outage outage = outages.get(door);
-        return outage != null && nanos.getAsLong() - outage.since < start.toNanos();
+        if (outage == null) return false;
+        long now = nanos.getAsLong();
+        return outage.over ? now - outage.asked < settling.toNanos() : now - outage.since < start.toNanos();
     }
 
     int size() {

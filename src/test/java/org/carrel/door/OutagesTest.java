@@ -31,9 +31,24 @@ class OutagesTest {
         outages.unavailable(DOOR);
         seconds = 100;
         outages.answered(DOOR);
-        assertThat(outages.isShort(DOOR)).isFalse();
         outages.unavailable(DOOR);
+        seconds = 129;
         assertThat(outages.isShort(DOOR)).isTrue();
+    }
+
+    @Test
+    void a_start_goes_on_for_ten_seconds_after_its_first_answer() {
+        outages.unavailable(DOOR);
+        for (seconds = 5; seconds < 100; seconds++) {
+            outages.answered(DOOR);
+            assertThat(outages.isShort(DOOR)).isEqualTo(seconds < 15);
+        }
+    }
+
+    @Test
+    void a_door_that_has_always_answered_is_not_starting() {
+        outages.answered(DOOR);
+        assertThat(outages.isShort(DOOR)).isFalse();
     }
 
     @Test

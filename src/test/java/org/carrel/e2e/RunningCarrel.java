@@ -360,7 +360,7 @@ final class RunningCarrel implements AutoCloseable {
         }
     }
 
-    private static String lastWords() {
+    static String lastWords() {
         StringBuilder said = new StringBuilder();
         for (RunningCarrel each : OPEN) {
             List<String> lines = each.outputText().lines().toList();

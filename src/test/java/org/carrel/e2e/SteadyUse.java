@@ -95,10 +95,14 @@ final class SteadyUse {
         void ask(String method, String host, String path, String... headers) throws IOException {
             send(method, host, path, headers);
             String head = head();
-            if (!head.startsWith("HTTP/1.1 200 ")) throw new IOException(head);
+            if (!head.startsWith("HTTP/1.1 200 ")) throw new IOException(head + bodySoFar());
             int at = head.indexOf("Content-Length: ");
             in.skipNBytes(Long.parseLong(head.substring(at + 16, head.indexOf('\r', at))));
             if (head.contains("Connection: close")) throw new IOException("told to close: " + head);
+        }
+
+        private String bodySoFar() throws IOException {
+            return new String(in.readNBytes(in.available()), StandardCharsets.UTF_8);
         }
 
         void send(String method, String host, String path, String... headers) throws IOException {
@@ -145,7 +149,7 @@ final class SteadyUse {
     void awaitMore() throws Exception {
         long now = done.get();
         RunningCarrel.await(name + " goes on", () -> done.get() > now || !troubles.isEmpty());
-        if (!troubles.isEmpty()) throw new AssertionError(troubles.toString());
+        if (!troubles.isEmpty()) throw new AssertionError(troubles + RunningCarrel.lastWords());
     }
 
     void join() throws InterruptedException {

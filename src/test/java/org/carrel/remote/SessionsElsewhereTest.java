@@ -50,6 +50,8 @@ import org.carrel.port.NodeFacts;
 import org.carrel.port.OtherNode;
 import org.carrel.port.Progress;
 import org.carrel.port.ServiceStatus;
+import org.carrel.port.View;
+import org.carrel.port.ViewBoard;
 import org.carrel.support.Await;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FakeNode;
@@ -197,6 +199,34 @@ class SessionsElsewhereTest {
         }
     }
 
+    /// On a busy machine an upgrade takes long enough for membership to give the node up.
+    @Test
+    void a_node_that_is_back_is_asked_before_it_has_told_its_sessions() throws Exception {
+        Session session = started();
+        calls = lab.keep(new PeerCalls(lab.node("patient", Lab.BOTH), Duration.ofMinutes(30)));
+        ViewBoard members = lab.keep(new ViewBoard());
+        members.publish(new View(
+                1,
+                Map.of(),
+                Map.of(),
+                List.of(),
+                Map.of(session.node(), atTheDoor(owner.node(), OtherNode.State.UNREACHABLE))));
+        List<InetSocketAddress> doors = List.of(door.address());
+        neighbours = lab.keep(new Neighbours(
+                new NodeId("0000000000000009"), members, lab.lookout(), () -> doors, calls, InstantSource.system()));
+        gate = lab.keep(new ClusterAdmission(_ -> new Verdict.Absent(), neighbours, calls));
+        same(session);
+
+        door.close();
+        Await.until("it is found silent", () -> neighbours.doors().isEmpty());
+        Calls noSessionsYet = path -> path.equals(NodeCalls.SESSIONS.path()) ? Optional.empty() : server.find(path);
+        lab.keep(Door.open(doors.getFirst(), DoorLimits.DEFAULT, owner, this::admit, agent, noSessionsYet));
+        NodeCalls.LEASES.askAgain(calls, doors.getFirst(), new Words.Leases(List.of()), Duration.ofSeconds(30));
+
+        assertThat(gate.admit(new AccessRequest(session.id(), ADA, Traffic.HTTP)))
+                .isInstanceOf(Verdict.Open.class);
+    }
+
     private Object ask(Duration patience) throws Exception {
         return calls.call(door.address(), "/claim", Role.ALL, "", Object.class, patience);
     }
@@ -227,23 +257,7 @@ class SessionsElsewhereTest {
     @Test
     void metadata_and_services_are_reached_through_the_door() throws Exception {
         NodeName there = new NodeName("there");
-        mine.sees(new OtherNode(
-                new NodeId("0000000000000007"),
-                there,
-                "127.0.0.1:7444",
-                OtherNode.State.UP,
-                Optional.empty(),
-                Optional.of(new OtherNode.Hint(
-                        FACTS,
-                        new Candidate("127.0.0.1", door.address().getPort()),
-                        Map.of(),
-                        Set.of(),
-                        List.of(),
-                        0,
-                        Map.of(),
-                        Set.of(),
-                        "",
-                        FakeAgent.NOW))));
+        mine.sees(atTheDoor(new NodeId("0000000000000007"), OtherNode.State.UP));
         Node far = others.at(there);
         assertThat(far.change(Metadata.Change.set("rack", "b2")).entries()).containsExactly(Map.entry("rack", "b2"));
         assertThat(far.change(Metadata.Change.NOTHING).entries()).containsExactly(Map.entry("rack", "b2"));
@@ -256,6 +270,27 @@ class SessionsElsewhereTest {
         assertThat(far.service(new AppId("site"), 7))
                 .isEqualTo(
                         new ServiceStatus(ServiceStatus.State.INSTALLING, "", Optional.empty(), List.of("line 7"), 8));
+    }
+
+    /// A member that has said where its door is.
+    private OtherNode atTheDoor(NodeId id, OtherNode.State state) {
+        return new OtherNode(
+                id,
+                new NodeName("there"),
+                "127.0.0.1:7444",
+                state,
+                Optional.empty(),
+                Optional.of(new OtherNode.Hint(
+                        FACTS,
+                        new Candidate("127.0.0.1", door.address().getPort()),
+                        Map.of(),
+                        Set.of(),
+                        List.of(),
+                        0,
+                        Map.of(),
+                        Set.of(),
+                        "",
+                        FakeAgent.NOW)));
     }
 
     private static final NodeFacts FACTS = new NodeFacts(
