@@ -3,6 +3,7 @@ package org.carrel.launch;
 import static org.carrel.domain.Require.require;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -48,7 +49,11 @@ public final class EngineGate {
 
     private static final int HEAD_MOST = 16 * 1024;
     private static final int BODY_MOST = 1024 * 1024;
-    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /// Made for the first container: each start asks for the list, and a mapper is half of what the starter loads.
+    private static final class Mapper {
+        static final ObjectMapper JSON = new ObjectMapper();
+    }
 
     /// How the engine is reached.
     @FunctionalInterface
@@ -114,7 +119,9 @@ public final class EngineGate {
     }
 
     private static void answer(SocketChannel asker, String status, String message) throws IOException {
-        byte[] body = JSON.writeValueAsBytes(JSON.createObjectNode().put("message", message));
+        byte[] body = ("{\"message\":\""
+                        + new String(JsonStringEncoder.getInstance().quoteAsString(message)) + "\"}")
+                .getBytes(StandardCharsets.UTF_8);
         write(asker, head("HTTP/1.1 " + status, "Content-Length: " + body.length));
         write(asker, body);
     }
@@ -127,7 +134,7 @@ public final class EngineGate {
         String wanted = first[0] + " " + first[1];
         Matcher create = CREATE.matcher(wanted);
         if (create.matches()) {
-            Contained contained = Contained.of(JSON.readTree(readBody(asker, lines)));
+            Contained contained = Contained.of(Mapper.JSON.readTree(readBody(asker, lines)));
             require(Contained.name(contained.id()).equals(create.group(1)), "a container of another name");
             if (!persons.test(contained)) {
                 require(uids.test(contained.uid()), "uid " + contained.uid() + " is none that sessions run with");
@@ -143,7 +150,7 @@ public final class EngineGate {
                         !Files.exists(engine) || !engine.toRealPath().startsWith(mount.source()),
                         "the engine's own socket is in " + mount.source());
             }
-            byte[] body = JSON.writeValueAsBytes(withOwnRights(contained).json());
+            byte[] body = Mapper.JSON.writeValueAsBytes(withOwnRights(contained).json());
             return joined(
                     head(wanted + " HTTP/1.1", "Content-Type: application/json", "Content-Length: " + body.length),
                     body);

@@ -27,6 +27,8 @@ public final class Main {
     private Main() {}
 
     static void main(String[] args) throws IOException {
+        // else its first buffer starts up the flight recorder's classes, while the first request waits
+        System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
         Optional<RootAhead> ahead = args.length > 0 && args[0].equals("up") ? RootAhead.begin() : Optional.empty();
         System.exit(CarrelCommand.execute(
                 CommandEnvironment.ofThisProcess(UpgradeCommand::localSockets), starting(ahead), args));

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.JarURLConnection;
-import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +13,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.carrel.api.Json;
@@ -56,12 +58,12 @@ final class StaticFiles {
     }
 
     static StaticFiles load() {
-        ClassLoader loader = StaticFiles.class.getClassLoader();
         Map<String, WebFile> files = new HashMap<>();
         Map<String, String> templates = new HashMap<>();
         try {
-            for (String name : names(loader)) {
-                byte[] content = content(loader, name);
+            for (Map.Entry<String, byte[]> read : contents().entrySet()) {
+                String name = read.getKey();
+                byte[] content = read.getValue();
                 String ending = name.substring(name.lastIndexOf('.') + 1);
                 if (ending.equals("html"))
                     templates.put(name.substring(0, name.length() - 5), new String(content, StandardCharsets.UTF_8));
@@ -153,31 +155,36 @@ final class StaticFiles {
         }
     }
 
-    private static byte[] content(ClassLoader loader, String name) throws IOException {
-        try (InputStream in = loader.getResourceAsStream(ROOT + name)) {
-            if (in == null) throw new IOException("listed but not there: " + name);
-            return in.readAllBytes();
-        }
-    }
-
-    private static List<String> names(ClassLoader loader) throws IOException {
-        URL root = loader.getResource(ROOT);
+    /// By their names below `web/`. From the jar itself: a class loader would ask each module of Java's for each file.
+    private static Map<String, byte[]> contents() throws IOException {
+        URL root = StaticFiles.class.getClassLoader().getResource(ROOT);
         if (root == null)
             throw new IOException("this program came without its pages: no " + ROOT + " on its class path");
-        if (root.openConnection() instanceof JarURLConnection jar)
-            return jar.getJarFile().stream()
-                    .filter(it -> !it.isDirectory() && it.getName().startsWith(ROOT))
-                    .map(it -> it.getName().substring(ROOT.length()))
-                    .toList();
         try {
-            Path directory = Path.of(new URI(root.toString()));
-            try (Stream<Path> found = Files.walk(directory)) {
-                return found.filter(Files::isRegularFile)
-                        .map(it -> directory.relativize(it).toString())
-                        .toList();
-            }
+            return root.openConnection() instanceof JarURLConnection jar
+                    ? contents(jar.getJarFile())
+                    : contents(Path.of(root.toURI()));
         } catch (URISyntaxException impossible) {
             throw new IOException("not a place for files: " + root, impossible);
         }
+    }
+
+    private static Map<String, byte[]> contents(JarFile jar) throws IOException {
+        Map<String, byte[]> contents = new HashMap<>();
+        for (JarEntry entry : Collections.list(jar.entries()))
+            if (!entry.isDirectory() && entry.getName().startsWith(ROOT))
+                try (InputStream in = jar.getInputStream(entry)) {
+                    contents.put(entry.getName().substring(ROOT.length()), in.readAllBytes());
+                }
+        return contents;
+    }
+
+    private static Map<String, byte[]> contents(Path directory) throws IOException {
+        Map<String, byte[]> contents = new HashMap<>();
+        try (Stream<Path> found = Files.walk(directory)) {
+            for (Path file : found.filter(Files::isRegularFile).toList())
+                contents.put(directory.relativize(file).toString(), Files.readAllBytes(file));
+        }
+        return contents;
     }
 }

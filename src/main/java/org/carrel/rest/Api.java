@@ -186,12 +186,11 @@ public final class Api implements Handler {
         InvitationAddress invitationAddress = new InvitationAddress(parts.local());
         routes.addAll(new UserResources(parts.users(), invitationAddress, parts.audit()).routes());
         routes.addAll(new RosterResources(parts.users(), invitationAddress, parts.audit()).routes());
-        OpenApi document = new OpenApi(parts.version());
+        OpenApi document = new OpenApi(parts.version(), this::routes);
         routes.add(Route.get(ApiWords.OPENAPI, "openapi", "This description")
                 .to(Access.ANYONE)
                 .answers(200, new Route.Shape.AnyObject(), "OpenAPI 3.1")
                 .by(_ -> document.answer()));
-        document.describe(routes);
         router = new Router(routes);
     }
 

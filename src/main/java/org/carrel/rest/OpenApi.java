@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.carrel.api.Json;
 import org.carrel.api.Problem;
 import org.carrel.http.Answer;
@@ -23,14 +24,21 @@ import org.jspecify.annotations.Nullable;
 final class OpenApi {
     private final String version;
     private final Map<String, Object> schemas = new TreeMap<>();
-    private byte[] document = {'{', '}'};
+    private final Supplier<List<Route>> routes;
+    private byte @Nullable [] document;
 
-    OpenApi(String version) {
+    /// @param routes asked at the first question for the document: most programs never hear one
+    OpenApi(String version, Supplier<List<Route>> routes) {
         this.version = version;
+        this.routes = routes;
     }
 
-    /// To be called once, with every route.
-    void describe(List<Route> routes) {
+    synchronized Answer answer() {
+        if (document == null) document = describe(routes.get());
+        return Answer.json(200, document).with("Cache-Control", "no-cache");
+    }
+
+    private byte[] describe(List<Route> routes) {
         Map<String, Map<String, Object>> paths = new LinkedHashMap<>();
         for (Route route : routes)
             paths.computeIfAbsent(route.path().text(), _ -> new LinkedHashMap<>())
@@ -41,11 +49,7 @@ final class OpenApi {
         whole.put("servers", List.of(Map.of("url", "/")));
         whole.put("paths", paths);
         whole.put("components", Map.of("schemas", schemas, "securitySchemes", securitySchemes()));
-        document = Json.bytes(whole);
-    }
-
-    Answer answer() {
-        return Answer.json(200, document).with("Cache-Control", "no-cache");
+        return Json.bytes(whole);
     }
 
     private Map<String, Object> operation(Route route) {

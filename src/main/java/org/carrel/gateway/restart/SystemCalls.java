@@ -14,6 +14,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// The calls of the C library that pass file descriptors, which Java has no words for. All block, so none may be made
 /// on an event loop or a virtual thread. Sources: unix(7), cmsg(3), recvmsg(2), dup(2).
@@ -46,16 +47,26 @@ enum SystemCalls {
     private static final MemoryLayout STATE = Linker.Option.captureStateLayout();
     private static final VarHandle ERRNO = STATE.varHandle(PathElement.groupElement("errno"));
 
-    private final MethodHandle handle;
     private final String function;
+    private final FunctionDescriptor shape;
+    private @Nullable MethodHandle handle;
 
     SystemCalls(String function, MemoryLayout... arguments) {
+        this.function = function;
+        this.shape = FunctionDescriptor.of(returns(function), arguments);
+    }
+
+    /// Each shape is code that the JVM has to make, and most are needed only in an upgrade.
+    private synchronized MethodHandle handle() {
+        if (handle == null) handle = link();
+        return handle;
+    }
+
+    private MethodHandle link() {
         Linker.Option errno = Linker.Option.captureCallState("errno");
-        FunctionDescriptor shape = FunctionDescriptor.of(returns(function), arguments);
         Linker linker = Linker.nativeLinker();
         MemorySegment address = linker.defaultLookup().findOrThrow(function);
-        this.function = function;
-        this.handle = function.equals("fcntl")
+        return function.equals("fcntl")
                 ? linker.downcallHandle(address, shape, errno, Linker.Option.firstVariadicArg(2))
                 : linker.downcallHandle(address, shape, errno);
     }
@@ -71,7 +82,7 @@ enum SystemCalls {
             Object[] all = new Object[arguments.length + 1];
             all[0] = state;
             System.arraycopy(arguments, 0, all, 1, arguments.length);
-            long result = ((Number) handle.invokeWithArguments(all)).longValue();
+            long result = ((Number) handle().invokeWithArguments(all)).longValue();
             return result >= 0 ? result : -(int) ERRNO.get(state, 0L);
         } catch (Throwable bug) {
             throw new IllegalStateException(function + Arrays.toString(arguments), bug);
