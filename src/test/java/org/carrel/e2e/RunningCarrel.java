@@ -219,7 +219,7 @@ final class RunningCarrel implements AutoCloseable {
     }
 
     Process startUpgrade() throws IOException {
-        return startUpgrade(ProgramJar.command());
+        return startUpgrade(ProgramJar.withScript(ProgramJar.command()));
     }
 
     private Process startUpgrade(List<String> version) throws IOException {
@@ -405,7 +405,7 @@ final class RunningCarrel implements AutoCloseable {
     }
 
     Process spawn() throws IOException {
-        List<String> command = new ArrayList<>(program.isEmpty() ? ProgramJar.java() : program);
+        List<String> command = new ArrayList<>(program.isEmpty() ? ProgramJar.withScript(ProgramJar.java()) : program);
         command.addAll(0, within);
         command.addAll(words);
         ProcessBuilder builder = new ProcessBuilder(command)

@@ -47,11 +47,35 @@ public final class ProgramJar {
     public static List<String> java() {
         List<String> command = new ArrayList<>(common());
         command.addAll(SERVER);
-        command.addAll(List.of("-XX:CompileThresholdScaling=10", "-XX:TieredStopAtLevel=1", "-Xmx512m"));
+        for (String more : List.of("FRUGAL", "CURVES", "PATIENT")) command.addAll(flags(more));
+        command.addAll(List.of("-XX:TieredStopAtLevel=1", "-Xmx512m"));
         command.addAll(cached());
         StarterCache.FILE.ifPresent(file -> command.add("-Dcarrel.starter.aot=" + file));
         command.addAll(List.of("-cp", classPath(), MAIN));
         return command;
+    }
+
+    /// The same command, knowing a script as the program does that `carrel` started: who takes its place, and the other
+    /// nodes of a demo, then start with the flags of a server too.
+    /// @param command as `java()` or `command()` give it
+    public static List<String> withScript(List<String> command) {
+        List<String> with = new ArrayList<>(command);
+        with.add(1, "-Dcarrel.program=" + Script.FILE);
+        return with;
+    }
+
+    private static final class Script {
+        static final Path FILE = write(java());
+
+        private static Path write(List<String> server) {
+            String words = server.stream().skip(1).map(word -> "'" + word + "'").collect(Collectors.joining(" "));
+            String text =
+                    "#!/bin/sh\nexec '%s' -Dcarrel.program=\"$0\" %s \"$@\"\n".formatted(server.getFirst(), words);
+            return MADE.file(
+                            "carrel-" + Integer.toHexString(text.hashCode()),
+                            file -> Files.writeString(file, text).toFile().setExecutable(true))
+                    .orElseThrow();
+        }
     }
 
     /// How a short command is started: without the cache, which would bring all of a server along.
@@ -67,6 +91,7 @@ public final class ProgramJar {
     /// @param flags of the JVM
     public static List<String> beside(Class<?> main, String... flags) {
         List<String> command = new ArrayList<>(common());
+        for (String more : List.of("FRUGAL", "CURVES")) command.addAll(flags(more));
         command.addAll(List.of(flags));
         command.addAll(cached());
         command.addAll(List.of(
