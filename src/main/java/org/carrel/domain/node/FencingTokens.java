@@ -3,10 +3,7 @@ package org.carrel.domain.node;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.session.SessionKey;
 
@@ -18,8 +15,9 @@ import org.carrel.domain.session.SessionKey;
 /// Where the other one's node was silent, only those tell of it who were asked by both: see `isContested`.
 ///
 /// Immutable. Lost at a restart; then the epoch stands in.
-record FencingTokens(Map<SessionKey, Seen> seen) {
-    static final FencingTokens NONE = new FencingTokens(Map.of());
+/// @param seen each key once, in the order in which they run out; a list, because each look copies it
+record FencingTokens(List<Seen> seen) {
+    static final FencingTokens NONE = new FencingTokens(List.of());
     /// Keys remembered; when there are more, the longest unasked go first.
     static final int KEYS_MOST = 1024;
     /// No message is under way for longer, and no asker reserves later than 3 s after its token began.
@@ -31,13 +29,12 @@ record FencingTokens(Map<SessionKey, Seen> seen) {
     /// @param token  the latest
     /// @param until it is remembered
     /// @param asked the latest token of each asker, the latest heard at the end
-    record Seen(FencingToken token, Instant until, List<Asked> asked) {}
+    record Seen(SessionKey key, FencingToken token, Instant until, List<Asked> asked) {}
 
     record Asked(String asker, FencingToken token, Instant until) {}
 
     Optional<FencingToken> laterThan(FencingToken token, SessionKey key, Instant now) {
-        return Optional.ofNullable(seen.get(key))
-                .filter(latest -> now.isBefore(latest.until()))
+        return of(key).filter(latest -> now.isBefore(latest.until()))
                 .map(Seen::token)
                 .filter(latest -> latest.compareTo(token) > 0);
     }
@@ -45,31 +42,41 @@ record FencingTokens(Map<SessionKey, Seen> seen) {
     /// Whether somebody else asked lately with a token of another lock server, or of this one before it forgot. The
     /// asker's own lock server knows nothing of what came of it.
     boolean isContested(SessionKey key, String asker, FencingToken token, Instant now) {
-        Seen known = seen.get(key);
-        return known != null
-                && known.asked().stream()
-                        .filter(asked -> now.isBefore(asked.until()))
-                        .filter(asked -> !asked.asker().equals(asker))
-                        .anyMatch(asked -> !asked.token().by().equals(token.by())
-                                || asked.token().epoch() != token.epoch());
+        for (Asked asked : asked(key))
+            if (now.isBefore(asked.until())
+                    && !asked.asker().equals(asker)
+                    && (!asked.token().by().equals(token.by()) || asked.token().epoch() != token.epoch())) return true;
+        return false;
     }
 
     FencingTokens with(SessionKey key, String asker, FencingToken token, Instant now) {
         if (laterThan(token, key, now).isPresent()) return this;
-        List<Asked> asked =
-                new ArrayList<>(seen.containsKey(key) ? seen.get(key).asked() : List.of());
+        List<Asked> asked = new ArrayList<>(asked(key));
         asked.removeIf(one -> one.asker().equals(asker) || !now.isBefore(one.until()));
         if (asked.size() >= ASKERS_MOST) asked.removeFirst();
-        asked.add(new Asked(asker, token, now.plus(KEPT)));
-        Map<SessionKey, Seen> next = new LinkedHashMap<>(seen);
-        next.remove(key);
-        next.put(key, new Seen(token, now.plus(KEPT), List.copyOf(asked)));
-        // in the order in which they run out
-        for (Iterator<Seen> oldest = next.values().iterator(); oldest.hasNext(); ) {
-            boolean isPast = !now.isBefore(oldest.next().until());
-            if (!isPast && next.size() <= KEYS_MOST) break;
-            oldest.remove();
-        }
+        Instant until = now.plus(KEPT);
+        asked.add(new Asked(asker, token, until));
+        List<Seen> next = new ArrayList<>(seen);
+        int before = indexOf(key);
+        if (before >= 0) next.remove(before);
+        next.add(new Seen(key, token, until, List.copyOf(asked)));
+        while (next.size() > KEYS_MOST || !now.isBefore(next.getFirst().until())) next.removeFirst();
         return new FencingTokens(next);
+    }
+
+    List<Asked> asked(SessionKey key) {
+        return of(key).map(Seen::asked).orElse(List.of());
+    }
+
+    private Optional<Seen> of(SessionKey key) {
+        int index = indexOf(key);
+        return index < 0 ? Optional.empty() : Optional.of(seen.get(index));
+    }
+
+    /// From the end: who asks has mostly asked a moment ago.
+    private int indexOf(SessionKey key) {
+        int index = seen.size() - 1;
+        while (index >= 0 && !seen.get(index).key().equals(key)) index--;
+        return index;
     }
 }

@@ -3,6 +3,7 @@ package org.carrel.domain.node;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -317,9 +318,11 @@ final class SessionTransitions {
     }
 
     void passTime() {
-        for (Entry entry : List.copyOf(entries.values()))
-            share(entry.session().id(), entry.session().sharing().at(now));
-        for (Entry entry : List.copyOf(entries.values())) {
+        for (Entry entry : present()) {
+            Sharing sharing = entry.session().sharing();
+            if (sharing != Sharing.NONE) share(entry.session().id(), sharing.at(now));
+        }
+        for (Entry entry : present()) {
             switch (entry.state()) {
                 case Reserved(var expires, var ahead) -> {
                     if (isPast(expires)) end(entry, expired(ahead), Optional.empty());
@@ -436,6 +439,11 @@ final class SessionTransitions {
 
     void put(Entry entry) {
         own().put(entry.session().id(), entry);
+    }
+
+    /// To be gone through while sessions change: the map of the state before never does.
+    private Collection<Entry> present() {
+        return areCopied ? List.copyOf(entries.values()) : entries.values();
     }
 
     /// Most steps change no session: the map is copied when the first one does.

@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.NodeAnswer.Report;
 import org.carrel.domain.session.Session;
@@ -44,7 +43,7 @@ final class CapacitySurvey {
             PlacementState.Phase.Asking asking,
             KnownNodes knownNodes,
             PlacementRequest placementRequest,
-            Set<NodeName> unsure) {
+            List<NodeName> unsure) {
         boolean doubtful = asking.given().unsettled()
                 || asking.reports().values().stream().anyMatch(Report::contested)
                 || !isMostHeard(asking, knownNodes);

@@ -4,6 +4,7 @@ import static org.carrel.domain.Require.require;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +32,8 @@ public record KnownNodes(List<KnownNode> members) {
     }
 
     public Optional<KnownNode> member(NodeName name) {
-        return members.stream().filter(member -> member.name().equals(name)).findFirst();
+        for (KnownNode member : members) if (member.name().equals(name)) return Optional.of(member);
+        return Optional.empty();
     }
 
     public boolean isUp(NodeName name) {
@@ -43,29 +45,24 @@ public record KnownNodes(List<KnownNode> members) {
     /// @param now by the clock of `KnownNode.since`
     /// @return empty when nobody can be reached
     public Optional<NodeName> lockServer(SessionKey key, Instant now) {
-        List<KnownNode> reached = members.stream().filter(KnownNode::isUp).toList();
-        List<KnownNode> settled = reached.stream()
-                .filter(member -> !member.since().plus(REGISTRAR_AGE).isAfter(now))
-                .toList();
-        List<KnownNode> serving = settled.isEmpty() ? reached : settled;
-        return RendezvousHash.order(
-                        subject("registrar", key),
-                        serving.stream()
-                                .map(member -> new RendezvousHash.Entrant(member.name(), 1))
-                                .toList())
-                .stream()
-                .findFirst();
+        Instant latest = now.minus(REGISTRAR_AGE);
+        List<RendezvousHash.Entrant> reached = new ArrayList<>();
+        List<RendezvousHash.Entrant> settled = new ArrayList<>();
+        for (KnownNode member : members) {
+            if (!member.isUp()) continue;
+            reached.add(new RendezvousHash.Entrant(member.name(), 1));
+            if (!member.since().isAfter(latest)) settled.add(reached.getLast());
+        }
+        List<NodeName> order = RendezvousHash.order(subject("registrar", key), settled.isEmpty() ? reached : settled);
+        return order.isEmpty() ? Optional.empty() : Optional.of(order.getFirst());
     }
 
     /// All that are eligible for the request, in the order of its key. Every side with the same members has the same.
     public List<NodeName> candidates(PlacementRequest placementRequest) {
-        return RendezvousHash.order(
-                subject("candidate", placementRequest.key()),
-                members.stream()
-                        .filter(member ->
-                                Eligibility.of(member, placementRequest).isEmpty())
-                        .map(member -> entrant(member, placementRequest))
-                        .toList());
+        List<RendezvousHash.Entrant> eligible = new ArrayList<>();
+        for (KnownNode member : members)
+            if (Eligibility.of(member, placementRequest).isEmpty()) eligible.add(entrant(member, placementRequest));
+        return RendezvousHash.order(subject("candidate", placementRequest.key()), eligible);
     }
 
     /// Where a user without a home gets one: who has no files yet need not wait for a machine that is full. Among those

@@ -33,8 +33,8 @@ final class PlacementChange {
     private final PlacementRequest wanted;
     private final Instant now;
     private final List<Send> sends = new ArrayList<>();
-    private final Set<NodeName> unsure;
-    private final Set<NodeName> touched;
+    private final List<NodeName> unsure;
+    private final List<NodeName> touched;
     private KnownNodes knownNodes;
     private Phase phase;
     private PlacementStage stage;
@@ -57,8 +57,8 @@ final class PlacementChange {
         this.silences = before.notes.silences();
         this.inLine = before.notes.inLine();
         this.elsewhere = before.notes.elsewhere();
-        this.unsure = new LinkedHashSet<>(before.notes.unsure());
-        this.touched = new LinkedHashSet<>(before.notes.touched());
+        this.unsure = new ArrayList<>(before.notes.unsure());
+        this.touched = new ArrayList<>(before.notes.touched());
         this.renewed = before.notes.renewed();
     }
 
@@ -290,8 +290,8 @@ final class PlacementChange {
 
     private void reserveAt(List<CapacitySurvey.Room> ranked, Given given, Instant began) {
         CapacitySurvey.Room best = ranked.getFirst();
-        touched.add(best.node());
-        unsure.add(best.node());
+        note(touched, best.node());
+        note(unsure, best.node());
         PlacementCall.Reserve call = new PlacementCall.Reserve(
                 wanted.key(),
                 request.once(),
@@ -369,11 +369,17 @@ final class PlacementChange {
 
     private void waitForReports(Asking asking) {
         if (isPast(asking.send())) asking = sendLooks(asking);
-        Set<NodeName> missing = new LinkedHashSet<>(asking.asked());
-        missing.removeAll(asking.reports().keySet());
-        boolean awaitsUp = missing.stream().anyMatch(knownNodes::isUp);
-        Duration patience = missing.isEmpty() ? Duration.ZERO : awaitsUp ? patience() : PlacementState.PATIENCE_AWAY;
-        if (isPast(asking.asking().plus(patience))) decide(asking);
+        if (isPast(asking.asking().plus(patienceWithMissing(asking)))) decide(asking);
+    }
+
+    private Duration patienceWithMissing(Asking asking) {
+        Duration patience = Duration.ZERO;
+        for (NodeName node : asking.asked()) {
+            if (asking.reports().containsKey(node)) continue;
+            if (knownNodes.isUp(node)) return patience();
+            patience = PlacementState.PATIENCE_AWAY;
+        }
+        return patience;
     }
 
     private Duration patience() {
@@ -394,7 +400,7 @@ final class PlacementChange {
         for (NodeName node : asking.asked()) {
             if (asking.reports().containsKey(node)) continue;
             boolean stands = candidates.contains(node);
-            if (stands) touched.add(node);
+            if (stands) note(touched, node);
             sends.add(new Send(
                     node,
                     new PlacementCall.Look(
@@ -491,6 +497,10 @@ final class PlacementChange {
     private Duration jitter() {
         long draw = StableHash.of(List.of(request.asker(), Integer.toString(attempts))) >>> 1;
         return Duration.ofMillis(20 + draw % 80 * Math.min(attempts, 8));
+    }
+
+    private static void note(List<NodeName> nodes, NodeName node) {
+        if (!nodes.contains(node)) nodes.add(node);
     }
 
     private boolean isMember(NodeName node) {

@@ -2,8 +2,6 @@ package org.carrel.domain.placement;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -102,7 +100,8 @@ public final class PlacementState {
         }
     }
 
-    /// What is known so far, across attempts.
+    /// What is known so far, across attempts. Its lists have each node once, and an order, so that the same events give
+    /// the same calls.
     /// @param lastToken  the number of the latest token
     /// @param silences   how many attempts failed since those who are thought to answer did not
     /// @param inLine     since when the user waits for room
@@ -116,13 +115,12 @@ public final class PlacementState {
             int silences,
             Optional<Instant> inLine,
             boolean elsewhere,
-            Set<NodeName> unsure,
-            Set<NodeName> touched,
+            List<NodeName> unsure,
+            List<NodeName> touched,
             Instant renewed) {
-        /// The order of the sets is kept, so that the same events give the same calls.
         Notes {
-            unsure = Collections.unmodifiableSet(new LinkedHashSet<>(unsure));
-            touched = Collections.unmodifiableSet(new LinkedHashSet<>(touched));
+            unsure = List.copyOf(unsure);
+            touched = List.copyOf(touched);
         }
     }
 
@@ -144,7 +142,7 @@ public final class PlacementState {
     /// @param asker names this placement; never used for another
     public static Step begin(PlacementRequest wanted, String once, String asker, KnownNodes knownNodes, Instant now) {
         PlacementRequest settled = withHome(wanted, knownNodes);
-        Notes notes = new Notes(0, 0, 0, Optional.empty(), false, Set.of(), Set.of(), now);
+        Notes notes = new Notes(0, 0, 0, Optional.empty(), false, List.of(), List.of(), now);
         PlacementState fresh = new PlacementState(
                 new Request(settled, once, asker),
                 knownNodes,

@@ -1,7 +1,5 @@
 package org.carrel.domain.placement;
 
-import static org.carrel.domain.Require.require;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,7 +18,8 @@ final class RendezvousHash {
     /// @param weight 1 to 2^24; more counts as that
     record Entrant(NodeName node, long weight) {
         Entrant {
-            require(weight >= 1, "the weight of " + node + " must be at least 1, not " + weight);
+            if (weight < 1)
+                throw new IllegalArgumentException("the weight of " + node + " must be at least 1, not " + weight);
         }
     }
 
@@ -37,7 +36,9 @@ final class RendezvousHash {
         List<Lot> lots = new ArrayList<>(entrants.size());
         for (Entrant entrant : entrants) lots.add(new Lot(entrant.node(), lot(hashed, entrant)));
         lots.sort(LEAST);
-        return lots.stream().map(Lot::node).toList();
+        List<NodeName> order = new ArrayList<>(lots.size());
+        for (Lot lot : lots) order.add(lot.node());
+        return order;
     }
 
     private static long lot(long subject, Entrant entrant) {

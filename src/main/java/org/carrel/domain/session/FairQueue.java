@@ -6,9 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -19,8 +17,9 @@ import java.util.function.Predicate;
 /// Immutable. Lost at a restart: the next question restores it, because it says how long its user has waited.
 /// @param most those who come when it is so long are not noted; they ask again
 /// @param late who asks later than promised by more than this stands in nobody's way
+/// @param waiters the oldest first, each request once
 /// @param <W>  what each of them wants
-public record FairQueue<W>(int most, Duration late, Map<IdempotencyKey, Waiter<W>> waiters) {
+public record FairQueue<W>(int most, Duration late, List<Waiter<W>> waiters) {
     /// The place of who stays away.
     private static final Duration KEPT = Duration.ofSeconds(60);
     private static final Duration AGAIN_MOST = Duration.ofSeconds(10);
@@ -31,69 +30,77 @@ public record FairQueue<W>(int most, Duration late, Map<IdempotencyKey, Waiter<W
         static final Comparator<Waiter<?>> OLDEST = Comparator.<Waiter<?>, Instant>comparing(Waiter::since)
                 .thenComparing(waiter -> waiter.request().id())
                 .thenComparing(waiter -> waiter.request().key().toString());
+
+        private boolean isBefore(Instant otherSince, IdempotencyKey other) {
+            return since.isBefore(otherSince)
+                    || since.equals(otherSince) && request.id().compareTo(other.id()) < 0;
+        }
     }
 
     public FairQueue {
-        waiters = Collections.unmodifiableMap(waiters);
+        waiters = Collections.unmodifiableList(waiters);
     }
 
     /// Nobody waits.
     public FairQueue(int most, Duration late) {
-        this(most, late, Map.of());
+        this(most, late, List.of());
     }
 
     /// @param waited how long its user has waited up to now
     /// @param again  when it will ask again, at most 10 s
     public FairQueue<W> asked(IdempotencyKey request, W wants, Duration waited, Duration again, Instant now) {
-        Map<IdempotencyKey, Waiter<W>> next = new LinkedHashMap<>(at(now).waiters);
-        Instant fresh =
-                now.plus(again.compareTo(AGAIN_MOST) > 0 ? AGAIN_MOST : again).plus(late);
-        if (next.size() < most || next.containsKey(request))
-            next.put(request, new Waiter<>(request, wants, since(request, waited, now), fresh, now.plus(KEPT)));
+        List<Waiter<W>> next = new ArrayList<>(at(now).waiters);
+        next.removeIf(waiter -> waiter.request().equals(request));
+        if (next.size() < most) {
+            Instant fresh = now.plus(again.compareTo(AGAIN_MOST) > 0 ? AGAIN_MOST : again)
+                    .plus(late);
+            Waiter<W> waiter = new Waiter<>(request, wants, since(request, waited, now), fresh, now.plus(KEPT));
+            int found = Collections.binarySearch(next, waiter, Waiter.OLDEST);
+            next.add(found < 0 ? -found - 1 : found, waiter);
+        }
         return new FairQueue<>(most, late, next);
     }
 
     /// Without those who have stayed away for too long.
     public FairQueue<W> at(Instant now) {
-        return keeping(waiter -> now.isBefore(waiter.keptUntil()));
+        for (Waiter<W> waiter : waiters)
+            if (!now.isBefore(waiter.keptUntil())) return without(other -> !now.isBefore(other.keptUntil()));
+        return this;
     }
 
     public FairQueue<W> without(IdempotencyKey request) {
-        return keeping(waiter -> !waiter.request().equals(request));
+        return without(waiter -> waiter.request().equals(request));
     }
 
     /// The key has its session: nobody waits for it any more.
     public FairQueue<W> without(SessionKey key) {
-        return keeping(waiter -> !waiter.request().key().equals(key));
+        return without(waiter -> waiter.request().key().equals(key));
     }
 
-    private FairQueue<W> keeping(Predicate<Waiter<W>> stays) {
-        if (waiters.values().stream().allMatch(stays)) return this;
-        Map<IdempotencyKey, Waiter<W>> next = new LinkedHashMap<>(waiters);
-        next.values().removeIf(stays.negate());
-        return new FairQueue<>(most, late, next);
+    private FairQueue<W> without(Predicate<Waiter<W>> goes) {
+        List<Waiter<W>> next = new ArrayList<>(waiters);
+        return next.removeIf(goes) ? new FairQueue<>(most, late, next) : this;
     }
 
     /// Those who still ask and have waited longer, one of each key: two clicks of one user need one place.
     /// @param waited how long the user of this request has waited up to now
     public List<Waiter<W>> before(IdempotencyKey request, Duration waited, Instant now) {
         Instant since = since(request, waited, now);
+        Set<SessionKey> keys = HashSet.newHashSet(waiters.size() + 1);
+        keys.add(request.key());
         List<Waiter<W>> before = new ArrayList<>();
-        for (Waiter<W> other : waiters.values())
-            if (now.isBefore(other.freshUntil())
-                    && (other.since().isBefore(since)
-                            || other.since().equals(since)
-                                    && other.request().id().compareTo(request.id()) < 0)) before.add(other);
-        before.sort(Waiter.OLDEST);
-        Set<SessionKey> keys = new HashSet<>(Set.of(request.key()));
-        before.removeIf(other -> !keys.add(other.request().key()));
+        for (Waiter<W> other : waiters) {
+            if (!other.isBefore(since, request)) break;
+            if (now.isBefore(other.freshUntil()) && keys.add(other.request().key())) before.add(other);
+        }
         return before;
     }
 
     /// When the wait of this one began: what was noted counts when it is longer.
     private Instant since(IdempotencyKey request, Duration waited, Instant now) {
         Instant said = now.minus(waited);
-        Waiter<W> known = waiters.get(request);
-        return known != null && known.since().isBefore(said) ? known.since() : said;
+        for (Waiter<W> known : waiters)
+            if (known.request().equals(request)) return known.since().isBefore(said) ? known.since() : said;
+        return said;
     }
 }

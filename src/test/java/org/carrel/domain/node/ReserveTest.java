@@ -71,7 +71,7 @@ class ReserveTest {
     @Test
     void so_many_askers_of_a_key_are_remembered_and_no_more() {
         for (int i = 0; i < 3 * FencingTokens.ASKERS_MOST; i++) lookBy("a" + i, new FencingToken(1 + i, REGISTRAR, 1));
-        assertThat(node.state.tokens.seen().get(key("ada")).asked()).hasSize(FencingTokens.ASKERS_MOST);
+        assertThat(node.state.tokens.asked(key("ada"))).hasSize(FencingTokens.ASKERS_MOST);
     }
 
     @Test
