@@ -117,7 +117,7 @@ begin <- function(links, at) {
   link$received <- 0 # the last number from the page
   link$unsaid <- link$unsaid_bytes <- 0 # received since the last acknowledgement
   link$over <- FALSE
-  link$cut <- 0 # counts cuts, so that an old window's end is known as one
+  link$cancel_window <- function() NULL # in which a page that is away may come back
   link$on_message <- link$on_close <- list()
   link$role <- role_of(at$ws$request)
   link$reads_errors <- link$role == "owner" && !is.null(at$ws$request$HTTP_X_CARREL_USER) # visitors have no name
@@ -232,16 +232,16 @@ deliver <- function(links, link, binary, payload) {
 lost <- function(links, at) {
   if (at$over) return(invisible())
   at$over <- TRUE
+  at$cancel_timer()
   link <- at$link
   if (is.null(link) || link$over) return(invisible())
   link$at <- NULL
   # it never proved that it has the key, so it can't come back
   if (link$received == 0) return(end(links, link, "the page left before it began"))
-  link$cut <- cut <- link$cut + 1
   link$cut_since <- Sys.time()
   pages_changed(links)
-  later::later(function() {
-    if (link$cut == cut && is.null(link$at))
+  link$cancel_window <- later::later(function() {
+    if (is.null(link$at))
       end(links, link, paste("the page did not come back within", digits(links$window), "s"))
   }, links$window)
   invisible()
@@ -266,7 +266,7 @@ resume <- function(links, at, id, key, received) {
     old$over <- TRUE
     try(old$ws$close(), silent = TRUE)
   }
-  link$cut <- link$cut + 1
+  link$cancel_window()
   acknowledged(links, at, received)
   link$unsaid <- link$unsaid_bytes <- 0
   at$ws$send(paste("h", VERSION, "resumed", digits(link$received)))
@@ -283,6 +283,7 @@ resume <- function(links, at, id, key, received) {
 end <- function(links, link, why, quiet = FALSE) {
   if (link$over) return(invisible())
   link$over <- TRUE
+  link$cancel_window()
   rm(list = link$id, envir = links$open)
   at <- link$at
   link$at <- NULL

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.carrel.kind.UnixWebSocket.Message;
+import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.AfterEach;
@@ -80,6 +81,23 @@ class ShinyLinkTest {
             page.input("timer", "1");
             assertThat(page.until("\"timer\":")).contains("FALSE");
         }
+    }
+
+    @Test
+    void a_page_that_is_back_leaves_no_timer_either() throws Exception {
+        try (LinkedApp app = app();
+                LinkedPage page = app.page();
+                LinkedPage other = app.page()) {
+            page.vanish();
+            Await.until("the page is missed", () -> hasTimer(other));
+            page.resume(app.dial());
+            assertThat(hasTimer(other)).isFalse();
+        }
+    }
+
+    private static boolean hasTimer(LinkedPage page) throws Exception {
+        page.input("timer", Long.toString(page.sent));
+        return page.until("\"timer\":").contains("TRUE");
     }
 
     @Test
