@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Where the present view hangs. One thread replaces it, any thread reads it.
 public final class ViewBoard implements Views, AutoCloseable {
-    /// Readers at once; one page of a waiting user is one.
-    public static final int FOLLOWERS_MOST = 4096;
+    /// Readers at once; one open page is one. More than a gateway has event streams and pages under way (8,192 and
+    /// 1,000), so that these are refused there, and none of the program's own readers here.
+    public static final int FOLLOWERS_MOST = 10_000;
 
     private final Set<LatestFeed<View>> followers = ConcurrentHashMap.newKeySet();
     private final Map<Owner, List<OwnersFeed>> ofOwners = new ConcurrentHashMap<>();
