@@ -47,6 +47,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.machine.Endpoint;
+import org.carrel.domain.session.SessionId;
 import org.carrel.gateway.GatewayMetrics.Refusal;
 import org.carrel.gateway.http2.ServerConnection;
 import org.carrel.gateway.restart.Listening;
@@ -436,6 +437,41 @@ class Http2Test {
         assertThat(backend.seen()).hasSize(3);
         released.countDown();
         for (Stream stream : streams) assertThat(stream.status()).isEqualTo(200);
+    }
+
+    @Test
+    void heads_that_wait_for_a_place_have_a_bound() throws Exception {
+        connect(counts(1, 100_000, 1_000, 256));
+        List<Stream> streams = new ArrayList<>(List.of(get("/held"), get("/held")));
+        for (int i = 0; i < 4; i++) streams.add(largeHead());
+        assertThat(largeHead().reset()).isEqualTo(REFUSED_STREAM);
+        released.countDown();
+        for (Stream stream : streams) assertThat(stream.status()).isEqualTo(200);
+    }
+
+    /// Four of them are below 128 KiB, five are above.
+    private Stream largeHead() throws IOException {
+        return get("/waits", "a", "b".repeat(30_000));
+    }
+
+    @Test
+    void where_a_copy_of_a_service_breaks_off_or_is_not_there_another_answers() throws Exception {
+        connect();
+        stage.withCopy(new SessionId("cccccccccccccccc"), backend.endpoint(), false)
+                .withCopy(new SessionId("dddddddddddddddd"), new Endpoint.Tcp(1), false);
+        for (int i = 0; i < 4; i++)
+            assertThat(ofService("POST", "/echo", false).send("body " + i, true).body())
+                    .isEqualTo("body " + i);
+        try (Backend breaksOff = new Backend((_, _, _) -> false)) {
+            stage.withCopy(new SessionId("eeeeeeeeeeeeeeee"), breaksOff.endpoint(), false);
+            for (int i = 0; i < 6; i++)
+                assertThat(ofService("GET", "/" + i, true).body()).isEqualTo("/" + i);
+            assertThat(breaksOff.connections()).isPositive();
+        }
+    }
+
+    private Stream ofService(String method, String path, boolean ends) throws IOException {
+        return client.open(ends, to(stage.portal(), method, "/service/site" + path, "authorization", "Bearer ada"));
     }
 
     @Test
