@@ -57,6 +57,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
     private boolean answerBegun;
     private boolean advancing;
     private boolean given;
+    /// Bytes came after the last answer. Many clients read that only when they have sent all of a body.
+    private boolean sendsOn;
     /// when this stage began, or when its last byte came
     private long since;
 
@@ -119,8 +121,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
         // a head that drips in has one limit for all of it
         if (stage != Stage.HEAD || reader.isEmpty()) since = loop.now;
         if (relay != null) relay.fromClient(in);
-        else if (stage == Stage.LINGER) in.release();
-        else {
+        else if (stage == Stage.LINGER) {
+            sendsOn = true;
+            in.release();
+        } else {
             reader.put(in);
             advance();
         }
@@ -415,7 +419,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
                 if (relay != null) relay.tick(now);
             }
             case LINGER -> {
-                if (silent > LINGER_NANOS && !stall.isWaiting()) channel.close();
+                long patience =
+                        sendsOn && !loop.parts.isDraining() ? silences.body().toNanos() : LINGER_NANOS;
+                if (silent > patience && !stall.isWaiting()) channel.close();
             }
         }
     }

@@ -103,6 +103,21 @@ class PagesTest {
     }
 
     @Test
+    void who_sends_on_after_a_refusal_may_pause_as_in_any_body() throws Exception {
+        try (Stage stage = new Stage()
+                        .withPortal(
+                                request -> Answer.text(200, "" + request.body().read()));
+                RawClient client = stage.client()) {
+            String piece = "x".repeat(1 << 20);
+            client.send(head(stage, "POST /x", "Content-Length: " + (64 << 20) + "\r\n"));
+            assertThat(client.reply().status()).isEqualTo(413);
+            client.send(piece);
+            TimeUnit.SECONDS.sleep(4); // not a wait for anything: the pause is what is tried
+            for (int i = 1; i < 64; i++) client.send(piece);
+        }
+    }
+
+    @Test
     void a_page_may_take_more_and_a_length_beyond_that_is_refused_before_the_client_sends_it() throws IOException {
         try (Stage stage = new Stage()
                         .withPortal(request ->
