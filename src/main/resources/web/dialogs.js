@@ -21,6 +21,8 @@ export function dialog(title, ...matter) {
   const box = h("dialog", { "aria-labelledby": "dialog-title" }, h("h2", { id: "dialog-title" }, title), ...matter);
   box.addEventListener("click", (/** @type {Event} */ event) => event.target === box && box.close());
   box.addEventListener("close", () => box.remove());
+  // one that has just been closed hears of it with the next frame, and would lend this one its title until then
+  for (const closed of document.querySelectorAll("dialog:not([open])")) closed.remove();
   document.body.append(box);
   box.showModal();
   return box;

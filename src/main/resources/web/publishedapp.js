@@ -22,6 +22,7 @@ const build = buildLog(RESOURCE, look);
 const use = appUse();
 const used = h("div.use", { hidden: true }, ...use.parts);
 let looks = 0;
+let newestLook = Promise.resolve();
 let newestBuild = "";
 
 await look();
@@ -29,8 +30,14 @@ main.append(h("p", {}, h("a", { href: "/published" }, t("published.title"))), he
 setInterval(() => document.hidden || look(), LOOK_EVERY_MS);
 document.addEventListener("visibilitychange", () => document.hidden || look());
 
+/** Done when the page shows how things stand, also where a later look has overtaken this one. */
 async function look() {
-  const turn = ++looks;
+  newestLook = load(++looks);
+  for (let awaited; awaited !== newestLook; ) await (awaited = newestLook);
+}
+
+/** @param {number} turn */
+async function load(turn) {
   try {
     const app = await get(RESOURCE, 404);
     if (app.offered) await use.load(app.app);
