@@ -25,15 +25,26 @@ import org.slf4j.LoggerFactory;
 /// The nodes of the cluster, as publishing needs them. Published apps are offered before the cluster is there; until
 /// `join` this node is alone.
 public final class OtherDesks {
-    private static final Duration TELL_PATIENCE = Duration.ofSeconds(2);
+    /// for a busy machine to write down what it is told; one that has just died keeps a publisher waiting as long
+    private static final Duration TELL_PATIENCE = Duration.ofSeconds(5);
+
     private static final Duration HINT_PATIENCE = Duration.ofSeconds(10);
     private static final Duration LOOK_EVERY = Duration.ofMillis(100);
     private static final Logger log = LoggerFactory.getLogger(OtherDesks.class);
 
+    private final Duration tellPatience;
     private volatile Supplier<View> view = () -> View.EMPTY;
     private volatile Nodes nodes = name -> {
         throw new IOException("this node has just started");
     };
+
+    public OtherDesks() {
+        this(TELL_PATIENCE);
+    }
+
+    OtherDesks(Duration tellPatience) {
+        this.tellPatience = tellPatience;
+    }
 
     public void join(Views views, Nodes all) {
         nodes = all;
@@ -75,7 +86,7 @@ public final class OtherDesks {
         List<Thread> telling = answering().stream()
                 .map(node -> Thread.ofVirtual().name("publish-tell").start(() -> tell(node.name(), app)))
                 .toList();
-        long until = System.nanoTime() + TELL_PATIENCE.toNanos();
+        long until = System.nanoTime() + tellPatience.toNanos();
         for (Thread one : telling) one.join(Duration.ofNanos(until - System.nanoTime()));
     }
 

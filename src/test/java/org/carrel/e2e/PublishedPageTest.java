@@ -7,6 +7,7 @@ import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
+import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,6 +36,9 @@ class PublishedPageTest {
             shiny::shinyApp(shiny::p(id = "said", said, Sys.getenv("KEY")), function(input, output) {})
             """;
 
+    /// Most steps wait for a start of R, to which the program itself gives a minute.
+    private static final int START_MS = 90_000;
+
     private final ConsoleErrors console = new ConsoleErrors();
     private RunningCarrel carrel;
     private Browser browser;
@@ -47,6 +51,7 @@ class PublishedPageTest {
         try (RunningCarrel started = RunningCarrel.up(
                         "sessions: {domain: none}\npublishing: {users: [ada], memory: 400M}\n", "--end-sessions");
                 Playwright playwright = Chromium.playwright()) {
+            PlaywrightAssertions.setDefaultAssertionTimeout(START_MS);
             carrel = started;
             browser = Chromium.launch(playwright);
             ada = signedIn("ada", "en");
@@ -203,6 +208,7 @@ class PublishedPageTest {
     private Page signedIn(String user, String language) {
         Page page = console.watch(browser.newContext(new Browser.NewContextOptions().setLocale(language)))
                 .newPage();
+        page.context().setDefaultTimeout(START_MS);
         page.navigate(carrel.portal());
         page.fill("input[name=user]", user);
         page.fill("input[name=password]", RunningCarrel.PASSWORD);

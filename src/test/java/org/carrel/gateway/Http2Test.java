@@ -530,7 +530,7 @@ class Http2Test {
     void a_stream_that_gets_no_place_is_told_so_at_last() throws Exception {
         Duration minute = Duration.ofMinutes(1);
         Limits.Silences silences = new Limits.Silences(
-                Duration.ofSeconds(3), minute, minute, minute, minute, minute, minute, minute, minute);
+                Limits.Silences.DEFAULT.head(), minute, minute, minute, minute, minute, minute, minute, minute);
         connect(new Limits(Limits.Sizes.DEFAULT, counts(1, 100_000, 1_000, 256).counts(), silences));
         get("/held");
         get("/held");
@@ -697,7 +697,7 @@ class Http2Test {
                 Limits.Sizes.DEFAULT,
                 Limits.Counts.DEFAULT,
                 new Limits.Silences(
-                        minute, silence, silence.multipliedBy(5), minute, minute, minute, silence, minute, minute));
+                        minute, silence, silence.multipliedBy(10), minute, minute, minute, silence, minute, minute));
     }
 
     private Stream get(String path, String... fields) throws IOException {

@@ -138,6 +138,7 @@ class PublishedAppsTest {
     @Test
     void a_package_is_made_once_and_outlives_its_builder() throws Exception {
         publish("library", true);
+        assertThat(lab.n(2).code(key("ada"))).isEqualTo("library");
         lab.n(1).isCutOff = true;
         end(2, begin(2, "library, again", true));
 

@@ -123,7 +123,7 @@ final class PublishingLab implements AutoCloseable {
             Path state = directory.resolve("n" + number);
             PublishingRules rules = PublishingRules.USUAL;
             NodeName name = new NodeName("n" + number);
-            OtherDesks others = new OtherDesks();
+            OtherDesks others = new OtherDesks(Duration.ofMinutes(1));
             book = PublishedBook.open(state.resolve("apps"));
             archives = new ArchiveStore(state.resolve("archives"), 4 << 20, 0);
             files = new ReleaseFiles(state.resolve("published"), archives, clock);

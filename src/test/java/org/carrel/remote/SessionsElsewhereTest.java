@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -55,6 +56,7 @@ import org.carrel.port.ViewBoard;
 import org.carrel.support.Await;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FakeNode;
+import org.carrel.support.FreePort;
 import org.carrel.trust.Role;
 import org.carrel.trust.Trust;
 import org.junit.jupiter.api.AfterEach;
@@ -102,7 +104,9 @@ class SessionsElsewhereTest {
         owner = lab.node("owner", Lab.BOTH);
         Trust gateway = lab.node("gateway", Lab.BOTH);
         server = lab.server(owner, agent, node, this::admit, lab.auth(owner, _ -> Optional.empty()));
-        door = lab.door(owner, DoorLimits.DEFAULT, this::admit, agent, server);
+        // a port that stays this test's while the door is closed
+        InetSocketAddress at = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePort.next());
+        door = lab.keep(Door.open(at, DoorLimits.DEFAULT, owner, this::admit, agent, server));
         calls = lab.keep(new PeerCalls(gateway, Duration.ofSeconds(1)));
         List<InetSocketAddress> doors = List.of(door.address());
         neighbours = lab.keep(
@@ -219,6 +223,7 @@ class SessionsElsewhereTest {
 
         door.close();
         Await.until("it is found silent", () -> neighbours.doors().isEmpty());
+        Await.until("it is taken for one that starts", () -> calls.isStarting(doors.getFirst()));
         Calls noSessionsYet = path -> path.equals(NodeCalls.SESSIONS.path()) ? Optional.empty() : server.find(path);
         lab.keep(Door.open(doors.getFirst(), DoorLimits.DEFAULT, owner, this::admit, agent, noSessionsYet));
         NodeCalls.LEASES.askAgain(calls, doors.getFirst(), new Words.Leases(List.of()), Duration.ofSeconds(30));

@@ -233,7 +233,7 @@ public final class StreamClient implements AutoCloseable {
             }
             case Http2FrameTypes.PING -> {
                 if (flags.ack()) pongs++;
-                else frame(type, Http2Flags.ACK, 0, payload.array());
+                else unasked(type, Http2Flags.ACK, 0, payload.array());
             }
             default -> throw new IOException("a frame of type " + type);
         }
@@ -244,8 +244,17 @@ public final class StreamClient implements AutoCloseable {
         stream.body.writeBytes(data);
         stream.ended = last;
         if (data.length == 0) return;
-        frame(Http2FrameTypes.WINDOW_UPDATE, 0, 0, number(data.length));
-        if (stream.takes && !last) frame(Http2FrameTypes.WINDOW_UPDATE, 0, stream.id, number(data.length));
+        unasked(Http2FrameTypes.WINDOW_UPDATE, 0, 0, number(data.length));
+        if (stream.takes && !last) unasked(Http2FrameTypes.WINDOW_UPDATE, 0, stream.id, number(data.length));
+    }
+
+    /// What a client says by itself as it reads, perhaps long after the gateway has said all and closed.
+    private void unasked(byte type, int flags, int stream, byte[] payload) {
+        try {
+            frame(type, flags, stream, payload);
+        } catch (IOException closed) {
+            // what is missing is missed by the reading
+        }
     }
 
     private void fields(Stream stream, ByteBuffer payload, Http2Flags flags) throws IOException {
