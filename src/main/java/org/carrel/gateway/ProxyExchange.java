@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.carrel.auth.AuthCookies;
 import org.carrel.domain.user.Visitor;
-import org.carrel.door.Unavailable;
+import org.carrel.door.Refused;
 import org.carrel.gateway.http1.BadMessageException;
 import org.carrel.gateway.http1.KnownField;
 import org.carrel.gateway.http1.RawRequest;
@@ -165,7 +165,9 @@ final class ProxyExchange implements Exchange, UpstreamLine.Waiter, UpstreamDial
 
     @Override
     public void notConnected(Hindrance why, @Nullable Throwable cause) {
-        give(why, cause, cause instanceof Unavailable ? Remedy.AGAIN : Remedy.ANOTHER_COPY);
+        // however a door failed to answer: whether its node is waited for is decided when that is asked to admit anew
+        boolean unanswered = held.open.carrier() instanceof Carrier.Far && cause != null && !(cause instanceof Refused);
+        give(why, cause, unanswered ? Remedy.AGAIN : Remedy.ANOTHER_COPY);
     }
 
     private void send(UpstreamConnection connection, RawRequest request) {

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// How requests and answers are carried: nothing is held back, nothing is lost, nothing is done twice.
 class CarryTest {
-    private static String post(Stage stage, String lines, String body) {
+    static String post(Stage stage, String lines, String body) {
         return "POST /p HTTP/1.1\r\nHost: " + stage.origin(ADAS) + "\r\nCookie: carrel_user=ada\r\n" + lines + "\r\n"
                 + body;
     }

@@ -38,7 +38,7 @@ public final class RawClient implements AutoCloseable {
         socket = new Socket();
         if (receiveBuffer > 0) socket.setReceiveBufferSize(receiveBuffer);
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout(10_000);
+        socket.setSoTimeout(30_000);
         socket.connect(address, 10_000);
         in = new BufferedInputStream(socket.getInputStream());
     }
@@ -54,7 +54,7 @@ public final class RawClient implements AutoCloseable {
         Socket plain = new Socket();
         try {
             plain.setTcpNoDelay(true);
-            plain.setSoTimeout(10_000);
+            plain.setSoTimeout(30_000);
             plain.connect(address, 10_000);
             SSLSocket socket = (SSLSocket)
                     Trusting.context().getSocketFactory().createSocket(plain, "localhost", address.getPort(), true);

@@ -92,6 +92,7 @@ public final class Stage implements AutoCloseable {
     private final Map<SessionId, Session> copies = new ConcurrentHashMap<>();
     private volatile ServiceAddresses services = ServiceAddresses.NONE;
     private volatile Admission gate = this::admit;
+    private volatile Admission doorGate = this::admitted;
     private volatile Handler portal =
             request -> Answer.text(200, "portal " + request.head().path() + "\n");
     private final Gateway gateway;
@@ -124,7 +125,9 @@ public final class Stage implements AutoCloseable {
 
     public Stage(GatewaySettings settings) throws IOException {
         Addresses addresses = new Addresses(Set.of("localhost", "127.0.0.1"), Optional.of("localhost"));
-        between = way == Way.NEAR ? Optional.empty() : Optional.of(FarSide.open(this::admitted, new NoViews()));
+        between = way == Way.NEAR
+                ? Optional.empty()
+                : Optional.of(FarSide.open(accessRequest -> doorGate.admit(accessRequest), new NoViews()));
         gateway = Gateway.open(
                 settings,
                 List.of(),
@@ -207,6 +210,12 @@ public final class Stage implements AutoCloseable {
     /// @param around what asks its own gate
     public Stage gatedBy(UnaryOperator<Admission> around) {
         gate = around.apply(this::admit);
+        return this;
+    }
+
+    /// @param around what asks the gate at the door of the sessions' node
+    public Stage doorGatedBy(UnaryOperator<Admission> around) {
+        doorGate = around.apply(this::admitted);
         return this;
     }
 
