@@ -7,6 +7,8 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.Executors;
@@ -27,7 +29,7 @@ import java.util.regex.Pattern;
 ///   RpcRequest.java do.
 ///
 /// Left out: sign-in (the real one makes the token there), suspend, answers that come later as events, ports,
-/// terminals, uploads, and rserver as a process of its own.
+/// terminals, uploads, and rserver as a process of its own. Added, for tests to look at: `GET /unacknowledged`.
 final class RStudioDouble {
     private static final int MAX_BODY_BYTES = 1 << 16;
     private static final int UNAUTHORIZED = 3;
@@ -37,8 +39,8 @@ final class RStudioDouble {
     private static final Pattern TEXT = Pattern.compile("\"params\":\\[\"([^\"]*)\"");
     private static final Pattern TOKEN = Pattern.compile("(?:^|; *)rs-csrf-token=([^;]*)");
     /// this double's only R: `say LINES AT_ONCE MILLISECONDS` prints numbered lines, so many at once, with a pause
-    /// after
-    private static final Pattern SAY = Pattern.compile("say (\\d+) (\\d+) (\\d+)");
+    /// after. With `LINE FILE` behind it, it goes on after that line only when the file is there.
+    private static final Pattern SAY = Pattern.compile("say (\\d+) (\\d+) (\\d+)(?: (\\d+) (\\S+))?");
 
     private final RStudioEvents events = new RStudioEvents();
 
@@ -60,6 +62,10 @@ final class RStudioDouble {
         String body = new String(exchange.getRequestBody().readNBytes(MAX_BODY_BYTES), StandardCharsets.UTF_8);
         if (path.equals("/")) {
             page(exchange);
+            return;
+        }
+        if (path.equals("/unacknowledged")) {
+            RStudioEvents.send(exchange, "text/plain", Integer.toString(events.unacknowledged()));
             return;
         }
         String token = cookie(exchange);
@@ -97,9 +103,11 @@ final class RStudioDouble {
         int lines = Integer.parseInt(say.group(1));
         int atOnce = Integer.parseInt(say.group(2));
         Duration pause = Duration.ofMillis(Long.parseLong(say.group(3)));
+        int held = say.group(4) == null ? 0 : Integer.parseInt(say.group(4));
         Thread.ofVirtual().start(() -> {
             for (int line = 1; line <= lines; line++) {
                 events.add("console_output", "{\"console\":\"\",\"text\":\"" + line + "\\n\"}");
+                while (line == held && !Files.exists(Path.of(say.group(5)))) LockSupport.parkNanos(pause.toNanos());
                 if (line % atOnce == 0) LockSupport.parkNanos(pause.toNanos());
             }
             events.add("console_prompt", "\"> \"");

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// What a session of RStudio's has to tell its page: numbered, and kept until a later poll says that it was seen
 /// (SessionClientEventService.cpp). Polls are answered one after the other by one thread, which doesn't notice when the
@@ -24,6 +25,8 @@ final class RStudioEvents {
     private final LinkedBlockingQueue<Poll> polls = new LinkedBlockingQueue<>(MAX_POLLS);
     private final List<Event> unseen = new ArrayList<>();
     private volatile String client = "";
+    private final AtomicInteger added = new AtomicInteger();
+    private volatile int acknowledged;
     private int next;
 
     /// @param data JSON
@@ -47,7 +50,12 @@ final class RStudioEvents {
 
     /// @param data JSON
     void add(String type, String data) {
+        added.incrementAndGet();
         said.add(new Said(type, data));
+    }
+
+    int unacknowledged() {
+        return added.get() - acknowledged;
     }
 
     /// @param lastSeen by the page, -1 when it begins
@@ -76,6 +84,7 @@ final class RStudioEvents {
             return;
         }
         unseen.removeIf(event -> event.id <= poll.lastSeen);
+        acknowledged = next - unseen.size();
         next = Math.max(next, poll.lastSeen + 1);
         Said one = unseen.isEmpty() ? said.poll(HELD.toSeconds(), TimeUnit.SECONDS) : said.poll();
         long end = System.nanoTime() + LONGEST_BATCH.toNanos();

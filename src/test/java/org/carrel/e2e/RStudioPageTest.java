@@ -29,8 +29,8 @@ import org.junit.jupiter.api.TestInstance;
 ///
 /// Two things are the real page's own, and no gateway can mend them. It rests after six tries, some 3 s, until its user
 /// does something; so does the user of this test, where Carrel took longer to be back. And it begins at -1 after a
-/// failure, so that what it had just heard and not yet acknowledged comes again: a few milliseconds after each answer,
-/// outside of which this test kills.
+/// failure, and a second after a call that brought no event, so that what it had heard and not yet acknowledged comes
+/// again. So this test kills when all is acknowledged, and gives the page more patience than that second.
 @Tag("browser")
 @Tag("slow")
 @Needs(Thing.CHROMIUM)
@@ -41,7 +41,9 @@ class RStudioPageTest {
     private static final String KNOCK = """
             () => {
               window.knocks = {};
-              window.knocking = setInterval(async () => {
+              window.knocking = true;
+              // one at a time: a browser has six connections, and the page's polls would wait behind them
+              const knock = async () => {
                 let what = 'nobody there';
                 try {
                   const answer = await fetch('rpc/ping', { method: 'POST', body: '{}', redirect: 'manual' });
@@ -49,7 +51,9 @@ class RStudioPageTest {
                       : answer.status + ' ' + answer.headers.get('Content-Type');
                 } catch { }
                 knocks[what] = (knocks[what] || 0) + 1;
-              }, 25);
+                if (knocking) setTimeout(knock, 25);
+              };
+              knock();
             }""";
 
     private Path program;
@@ -81,13 +85,17 @@ class RStudioPageTest {
     void what_was_printed_while_carrel_was_dead_arrives_once_and_in_order() throws Exception {
         JsonNode session = carrel.start("ada", "rstudio", "default");
         try (Page page = desk("ada", session)) {
-            // after a second without an event the page begins to listen anew, and would be told twice what it had
-            type(page, "say 100000 6 300");
+            Path dead = program.resolve("dead");
+            type(page, "say 100000 6 100 40 " + dead);
             await(page, "desk.lines.length >= 40");
+            RunningCarrel.await(
+                    "the session knows what the page has heard",
+                    () -> page.evaluate("async () => (await fetch('unacknowledged')).text()")
+                            .equals("0"));
             page.evaluate(KNOCK);
-            await(page, "desk.polling() > 100");
             long killed = System.nanoTime();
             carrel.kill9();
+            Files.createFile(dead);
             int seen = lines(page).size();
             carrel.startAgain();
             long back = (System.nanoTime() - killed) / 1_000_000;
@@ -96,10 +104,10 @@ class RStudioPageTest {
             if (gaveUp) type(page, "");
             await(page, "desk.lines.length >= " + Math.max(LINES, seen + 50));
             await(page, "knocks['200 application/json'] > 0");
-            page.evaluate("() => clearInterval(window.knocking)");
+            page.evaluate("() => knocking = false");
             List<?> lines = lines(page);
             try {
-                assertThat(lines).isEqualTo(oneTo(lines.size()));
+                assertThat(lines).hasToString(oneTo(lines.size()));
                 assertThat(page.evaluate("() => desk.again")).isEqualTo(0);
                 assertThat(page.evaluate("() => desk.state")).isEqualTo("working");
                 assertThat(page.evaluate("() => desk.failures.length"))
@@ -137,7 +145,7 @@ class RStudioPageTest {
             await(page, "desk.lines.length >= " + (then + 20));
             List<?> lines = lines(page);
             try {
-                assertThat(lines).isEqualTo(oneTo(lines.size()));
+                assertThat(lines).hasToString(oneTo(lines.size()));
                 assertThat(page.evaluate("() => desk.failures")).isEqualTo(List.of());
             } catch (AssertionError failure) {
                 throw carrel.explained(failure);
@@ -173,6 +181,7 @@ class RStudioPageTest {
         Visit.signIn(page, carrel, user);
         page.navigate(session.get("url").asText());
         await(page, "window.desk && desk.state === 'working'");
+        page.evaluate("millis => desk.patience = millis", SLOW);
         return page;
     }
 
@@ -189,8 +198,9 @@ class RStudioPageTest {
         return (List<?>) page.evaluate("() => desk.lines");
     }
 
-    private static List<Integer> oneTo(int last) {
-        return IntStream.rangeClosed(1, last).boxed().toList();
+    /// As text, which a failure shows in one line.
+    private static String oneTo(int last) {
+        return IntStream.rangeClosed(1, last).boxed().toList().toString();
     }
 
     private long pid(String user, JsonNode session) throws Exception {
