@@ -355,6 +355,7 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
         if (app.directory().isEmpty()) return obstacles.apply(app);
         Path directory = Path.of(app.directory().get());
         files.run(directory, DIRECTORY_TIMEOUT, () -> Files.exists(directory));
-        return files.run(directory, OBSTACLE_TIMEOUT, () -> obstacles.apply(app));
+        // in a turn of its own: it may start R, and who waited behind it for the short time would blame the disk
+        return files.run(directory.resolve("."), OBSTACLE_TIMEOUT, () -> obstacles.apply(app));
     }
 }

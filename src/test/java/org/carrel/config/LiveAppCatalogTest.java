@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
@@ -238,6 +240,24 @@ class LiveAppCatalogTest {
         written().file("apps: {tool: {kind: web, title: Two}}");
         catalogue.reload();
         assertThat(catalogue.entries().getFirst().obstacle()).hasValue("Two");
+    }
+
+    /// As when R is asked for its packages on a busy machine.
+    @Test
+    void who_comes_while_an_obstacle_is_looked_for_is_not_told_that_the_disk_hangs() throws Exception {
+        written().file("log: plain");
+        shiny("geyser");
+        CountDownLatch looking = new CountDownLatch(1);
+        LiveAppCatalog catalogue = open(app -> {
+            boolean first = looking.getCount() == 1;
+            looking.countDown();
+            if (first) LockSupport.parkNanos(Duration.ofSeconds(3).toNanos());
+            return Optional.empty();
+        });
+        Thread first = Thread.ofPlatform().start(catalogue::entries);
+        looking.await();
+        assertThat(catalogue.entries().getFirst().obstacle()).isEmpty();
+        first.join();
     }
 
     @Test
