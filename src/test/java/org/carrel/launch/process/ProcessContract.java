@@ -268,6 +268,21 @@ abstract class ProcessContract extends LauncherContract {
     }
 
     @Test
+    void a_shim_that_gets_no_core_for_a_while_still_records_a_kill() throws Exception {
+        LaunchSpec spec = shell("echo here; exec sleep 60");
+        Handle handle = launch(spec);
+        awaitLog(spec, "here");
+        String pause = "kill -STOP %1$d; echo stopped; sleep 1.5; kill -CONT %1$d";
+        Process pausing = new ProcessBuilder(
+                        "sh", "-c", pause.formatted(Identity.of(handle).pid()))
+                .start();
+        assertThat(pausing.inputReader().readLine()).isEqualTo("stopped");
+        launcher.signal(handle, Signal.KILL);
+        assertThat(awaitEnd(handle)).isEqualTo(new Life.Exited(137));
+        pausing.waitFor();
+    }
+
+    @Test
     void cleaning_ends_processes_that_left_their_group() throws Exception {
         LaunchSpec spec = shell("setsid sleep 61 & echo stray $!; exec sleep 62");
         Handle handle = launch(spec);
