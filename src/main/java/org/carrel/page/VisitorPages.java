@@ -3,11 +3,13 @@ package org.carrel.page;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Visitors;
+import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.ExpectedWait;
 import org.carrel.domain.placement.PlacementStage;
 import org.carrel.domain.route.Addresses;
@@ -28,6 +30,7 @@ import org.carrel.port.Admission.Hindrance;
 import org.carrel.port.Admission.Verdict;
 import org.carrel.port.AppCatalog.Entry;
 import org.carrel.port.Begun;
+import org.carrel.port.OtherNode;
 import org.carrel.port.Progress;
 import org.carrel.port.ProgressFeed;
 import org.carrel.port.SessionRequest;
@@ -154,8 +157,7 @@ final class VisitorPages {
         return switch (begun) {
             case Begun.Granted(var session) -> lead(request, means.answering(session));
             case Begun.Existing(var session) -> lead(request, session);
-            case Begun.Waiting waiting
-            when waiting.why() instanceof PlacementStage.Looking -> looking(request, entry, once);
+            case Begun.Waiting waiting when isOnlyBusy(waiting.why()) -> looking(request, entry, once);
             case Begun.Waiting(var why, var again, var expected) ->
                 inLine(
                         request,
@@ -172,6 +174,16 @@ final class VisitorPages {
     private Answer looking(Request request, Entry entry, RequestId ticket) {
         Shown shown = shown(entry, "entering").goingOnTo(again(request, entry.app(), Optional.of(ticket)), SOON);
         return writer.page(request.head(), 200, shown, sites(entry));
+    }
+
+    /// Nobody has been asked yet, or machines that are up haven't answered in time.
+    private boolean isOnlyBusy(PlacementStage stage) {
+        Map<NodeName, OtherNode> others = means.views().current().others();
+        return stage instanceof PlacementStage.Looking
+                || stage instanceof PlacementStage.HolderSilent(var nodes)
+                        && nodes.stream()
+                                .map(others::get)
+                                .allMatch(it -> it == null || it.state() == OtherNode.State.UP);
     }
 
     /// Its files may still be on their way, or somebody is mending it.

@@ -85,6 +85,8 @@ class VisitorPagesTest {
     void who_only_waits_for_a_busy_machine_is_not_told_that_it_is_full() {
         house.agent.waiting = new PlacementStage.Looking();
         assertThat(text(house.visitor().visit("/app/show"))).contains("One moment", "carrel-ticket=");
+        house.agent.waiting = new PlacementStage.HolderSilent(List.of(new NodeName("n1")));
+        assertThat(text(house.visitor().visit("/app/show"))).contains("One moment", "carrel-ticket=");
     }
 
     @Test
