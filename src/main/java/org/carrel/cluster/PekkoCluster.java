@@ -230,8 +230,9 @@ final class PekkoCluster implements AutoCloseable {
     /// Tells the others first, so that they don't wait for its heartbeats.
     void leave(Duration patience) throws InterruptedException {
         cluster.leave(cluster.selfAddress());
-        long deadline = System.nanoTime() + patience.toNanos();
-        while (!cluster.isTerminated() && System.nanoTime() < deadline) TimeUnit.MILLISECONDS.sleep(50);
+        // by pauses, not by the clock: a program that stood still meanwhile has told nobody
+        for (long pauses = patience.toMillis() / 50; pauses > 0 && !cluster.isTerminated(); pauses--)
+            TimeUnit.MILLISECONDS.sleep(50);
     }
 
     /// Ends without a word: for the others it is out of reach from now on.

@@ -45,8 +45,10 @@ public final class Door implements AutoCloseable {
     private static final int BACKLOG = 1024;
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(512 * 1024, 1024 * 1024);
     private static final int SHUTDOWN_SECONDS = 2;
-    /// for requests under way, when no program is there to come after this one
-    private static final Duration LAST_REQUESTS = Duration.ofSeconds(1);
+    /// for requests under way, when no program is there to come after this one: a POST that is cut is lost
+    private static final Duration LAST_REQUESTS = Duration.ofSeconds(5);
+    /// for other connections, which don't end by themselves
+    private static final Duration LAST_WORDS = Duration.ofSeconds(1);
     /// Who opens streams later than this hasn't understood that it shall not, as an older version doesn't.
     private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -196,9 +198,12 @@ public final class Door implements AutoCloseable {
     }
 
     private void awaitLastRequests() {
-        long deadline = System.nanoTime() + LAST_REQUESTS.toNanos();
         try {
-            while (!open.isEmpty() && System.nanoTime() - deadline < 0) TimeUnit.MILLISECONDS.sleep(10);
+            while (!open.isEmpty()) {
+                Duration patience = open.stream().anyMatch(SessionStream::carriesHttp) ? LAST_REQUESTS : LAST_WORDS;
+                if (System.nanoTime() - left > patience.toNanos()) return;
+                TimeUnit.MILLISECONDS.sleep(10);
+            }
         } catch (InterruptedException hurry) {
             Thread.currentThread().interrupt();
         }
@@ -221,7 +226,7 @@ public final class Door implements AutoCloseable {
         byPeer.computeIfPresent(peer, (node, count) -> count > 1 ? count - 1 : null);
     }
 
-    /// What is under way has a second to end.
+    /// What is under way has a moment to end.
     @Override
     public void close() {
         if (!leaving) {

@@ -185,10 +185,11 @@ final class PeerConnection {
             if (!shaken.isSuccess()) {
                 Throwable cause = shaken.cause();
                 // an objection to a certificate is said while the connection is open
-                boolean nobody = cause instanceof SslHandshakeTimeoutException
-                        || !(cause instanceof SSLException)
-                        || !context.channel().isActive();
-                fail(context, nobody, "no handshake: " + cause.getMessage());
+                boolean nobody =
+                        !(cause instanceof SSLException) || !context.channel().isActive();
+                String why = "no handshake: " + cause.getMessage();
+                if (cause instanceof SslHandshakeTimeoutException) fail(context, new Unavailable(whole(why), true));
+                else fail(context, nobody, why);
                 return;
             }
             Optional<Peer> peer = peerTls.peer(handler);
@@ -213,9 +214,16 @@ final class PeerConnection {
 
         /// @param nobody the connection was taken, and then no program was there for it
         private void fail(ChannelHandlerContext context, boolean nobody, String why) {
-            String whole = "the door " + door + " can't be entered: " + why;
-            greeted.tryFailure(nobody ? new Unavailable(whole) : new IOException(whole));
+            fail(context, nobody ? new Unavailable(whole(why)) : new IOException(whole(why)));
+        }
+
+        private void fail(ChannelHandlerContext context, IOException failure) {
+            greeted.tryFailure(failure);
             context.close();
+        }
+
+        private String whole(String why) {
+            return "the door " + door + " can't be entered: " + why;
         }
 
         @Override
@@ -225,7 +233,8 @@ final class PeerConnection {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            fail(context, false, String.valueOf(cause.getMessage()));
+            boolean reset = cause instanceof IOException && !(cause instanceof SSLException);
+            fail(context, reset, String.valueOf(cause.getMessage()));
         }
     }
 }

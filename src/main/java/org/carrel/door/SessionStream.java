@@ -19,6 +19,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.door.DoorCounts.Turned;
+import org.carrel.port.AccessRequest.Traffic;
 import org.carrel.port.Admission.Verdict;
 import org.carrel.port.Carrier;
 import org.carrel.port.Lease;
@@ -48,6 +49,7 @@ final class SessionStream extends ChannelInboundHandlerAdapter {
     private boolean spliced;
     private volatile @Nullable Channel stream;
     private volatile @Nullable Lease lease;
+    private volatile boolean http;
     private boolean doubted;
 
     SessionStream(Door door, Peer peer) {
@@ -107,6 +109,7 @@ final class SessionStream extends ChannelInboundHandlerAdapter {
             return;
         }
         asked = true;
+        http = preface.kind() == Traffic.HTTP;
         if (late != null) late.cancel(false);
         context.channel().config().setAutoRead(false);
         Thread.ofVirtual().name("door-admit").start(() -> {
@@ -266,6 +269,10 @@ final class SessionStream extends ChannelInboundHandlerAdapter {
 
     private static ByteBuf status(Status status) {
         return Unpooled.wrappedBuffer(new byte[] {(byte) status.code()});
+    }
+
+    boolean carriesHttp() {
+        return http;
     }
 
     /// At every tick. Short answers of a session that is being stopped may still come to their end: it is hung up at

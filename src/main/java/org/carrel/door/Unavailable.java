@@ -6,7 +6,19 @@ import java.io.IOException;
 /// takes connections again and doesn't answer yet. Mostly it is just being started anew, and its sessions run on. A
 /// machine that says nothing at all is none of these.
 public final class Unavailable extends IOException {
+    private final boolean slow;
+
     Unavailable(String message) {
+        this(message, false);
+    }
+
+    Unavailable(String message, boolean slow) {
         super(message);
+        this.slow = slow;
+    }
+
+    /// The connection was taken, and its handshake didn't end in time: either side may only be busy.
+    public boolean isSlow() {
+        return slow;
     }
 }

@@ -17,12 +17,18 @@ import org.carrel.port.Views;
 /// Asks every machine what it keeps.
 public record ClusterReplicas(Views views, Nodes nodes) implements Replicas {
     private static final Duration PATIENCE = Duration.ofSeconds(3);
+    /// a machine that isn't heard may have the newest copy, or the only one
+    private static final Duration PATIENCE_TO_RESTORE = Duration.ofSeconds(10);
 
     @Override
     public All all() throws InterruptedException {
+        return all(PATIENCE);
+    }
+
+    private All all(Duration patience) throws InterruptedException {
         Map<Owner, List<Kept>> all = new HashMap<>();
         Map<Owner, ReplicaDesk.Returned> returned = new HashMap<>();
-        nodes.all(views.current(), PATIENCE, node -> node.replicas().kept())
+        nodes.all(views.current(), patience, node -> node.replicas().kept())
                 .answers()
                 .forEach((node, kept) -> {
                     kept.replicas()
@@ -38,7 +44,7 @@ public record ClusterReplicas(Views views, Nodes nodes) implements Replicas {
 
     @Override
     public Answer<Kept> restore(Owner user) throws InterruptedException {
-        List<Kept> some = all().kept().getOrDefault(user, List.of());
+        List<Kept> some = all(PATIENCE_TO_RESTORE).kept().getOrDefault(user, List.of());
         if (some.isEmpty())
             return new Answer.Refused<>("no machine that answers has a copy of the files of " + user
                     + "; an empty home can be had by carrel home move " + user + " NODE --without-files");

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.carrel.door.OtherRole;
+import org.carrel.door.Unavailable;
 import org.carrel.port.Peers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,7 +80,7 @@ final class EachDoor implements AutoCloseable {
         if (closed) followed.values().forEach(Thread::interrupt);
     }
 
-    /// Waits until each door that is known was asked once, whether or not anybody answered there.
+    /// Waits until each door that is known has answered once, or was found without anybody behind it.
     /// @param deadline as `System.nanoTime`
     void awaitAsked(long deadline) throws InterruptedException {
         while (!closed && !asked.containsAll(peers.doors()) && System.nanoTime() - deadline < 0)
@@ -115,7 +116,7 @@ final class EachDoor implements AutoCloseable {
                 failing = true;
                 answering.remove(door);
                 talk.failed();
-                asked.add(door);
+                if (!(unheard instanceof Unavailable nobody && nobody.isSlow())) asked.add(door);
                 Thread.sleep(AFTER_FAILURE);
             }
     }

@@ -7,7 +7,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -287,10 +286,10 @@ public final class Neighbours implements Views, AutoCloseable {
                     .toList());
             gone = Set.copyOf(left);
         }
-        List.copyOf(known.keySet()).forEach(this::forgetIfGone);
         return members;
     }
 
+    /// Only after a call that has failed since: a node that is started anew leaves the list for a moment as it joins.
     private synchronized void forgetIfGone(SocketAddress door) {
         Neighbour there = known.get(door);
         if (there != null && !there.answers && there.node.filter(gone::contains).isPresent()) forget(door);

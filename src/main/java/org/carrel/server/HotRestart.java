@@ -20,7 +20,7 @@ final class HotRestart {
     private static final Logger log = LoggerFactory.getLogger(HotRestart.class);
     /// promised sessions aren't written down; at most so long is waited for a moment without any
     private static final Duration PROMISES = Duration.ofSeconds(3);
-    private static final Duration PAGES = Duration.ofSeconds(2);
+    private static final Duration PAGES = Duration.ofSeconds(5);
     private static final Duration TOOK = Duration.ofSeconds(30);
 
     private final Server server;

@@ -110,8 +110,8 @@ import org.slf4j.LoggerFactory;
 /// root it waits for the starter.
 public final class Server implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Server.class);
-    /// Whoever connects waits meanwhile, and a machine without power doesn't say that it has none.
-    private static final Duration OTHERS_PATIENCE = Duration.ofSeconds(5);
+    /// Whoever connects waits meanwhile; all of it only where another node stands still. Enough for a second handshake.
+    private static final Duration OTHERS_PATIENCE = Duration.ofSeconds(15);
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private final Settings settings;

@@ -44,6 +44,7 @@ import org.carrel.door.DoorCounts.Turned;
 import org.carrel.gateway.restart.Sockets;
 import org.carrel.http.Feed;
 import org.carrel.port.AccessRequest;
+import org.carrel.port.AccessRequest.Traffic;
 import org.carrel.port.Admission.Verdict;
 import org.carrel.port.Lease;
 import org.carrel.port.View;
@@ -142,6 +143,22 @@ class DoorTest {
         }
         assertThat(left.sessionStreams()).isEqualTo(1);
         assertThat(next.sessionStreams()).isEqualTo(1);
+    }
+
+    @Test
+    void a_request_under_way_has_more_than_a_second_to_end_when_its_door_is_closed() throws Exception {
+        Door door = door(DoorLimits.DEFAULT);
+        Talk request = Talk.open(
+                loop,
+                new RemoteConnections(loop, EpollSocketChannel.class, lab.node("gateway", Lab.BOTH)),
+                door.address(),
+                new Preface(ADAS, ADA, Traffic.HTTP));
+        Thread closing = Thread.ofPlatform().start(door::close);
+        assertThat(closing.join(Duration.ofMillis(1300))).as("closed").isFalse();
+        request.send("late");
+        assertThat(request.read(4)).isEqualTo("late");
+        request.channel().close();
+        closing.join();
     }
 
     @Test

@@ -37,14 +37,16 @@ public final class Talk extends ChannelInboundHandlerAdapter {
 
     static Talk open(
             EventLoop loop, RemoteConnections connections, SocketAddress door, UserId user, SessionId session) {
+        return open(loop, connections, door, new Preface(session, user, Traffic.TCP));
+    }
+
+    static Talk open(EventLoop loop, RemoteConnections connections, SocketAddress door, Preface preface) {
         Talk talk = new Talk();
         CompletableFuture<Channel> opened = new CompletableFuture<>();
-        loop.execute(() -> connections
-                .open(door, new Preface(session, user, Traffic.TCP), PATIENCE, talk)
-                .addListener((Future<Channel> done) -> {
-                    if (done.isSuccess()) opened.complete(done.getNow());
-                    else opened.completeExceptionally(done.cause());
-                }));
+        loop.execute(() -> connections.open(door, preface, PATIENCE, talk).addListener((Future<Channel> done) -> {
+            if (done.isSuccess()) opened.complete(done.getNow());
+            else opened.completeExceptionally(done.cause());
+        }));
         talk.channel = opened.orTimeout(20, TimeUnit.SECONDS).join();
         return talk;
     }
