@@ -14,6 +14,7 @@ if (nzchar(Sys.getenv("TEST_COMPILER")))
   ))
 
 pages <- 0
+pending <- NULL # what one page asked for, done when another says "now"
 
 ui <- fluidPage(textOutput("uploads"), downloadLink("report", "Report"), sliderInput("n", "N", 1, 9, 5))
 
@@ -29,8 +30,9 @@ server <- function(input, output, session) {
   observeEvent(input$fat, for (i in seq_len(input$fat)) tell("fat", strrep("x", 1024)))
   observeEvent(input$later, {
     tell("soon")
-    later::later(function() for (i in seq_len(isolate(input$later))) tell("fat", strrep("x", 1024)), 1)
+    pending <<- function() for (i in seq_len(isolate(input$later))) tell("fat", strrep("x", 1024))
   })
+  observeEvent(input$now, pending())
   observeEvent(input$blob, session$sendBinaryMessage("blob", as.raw(255:0)))
   observeEvent(input$random, tell("random", runif(1)))
   observeEvent(input$memory, tell("memory", round(sum(gc()[, 2]))))

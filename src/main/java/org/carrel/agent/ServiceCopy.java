@@ -146,8 +146,9 @@ final class ServiceCopy {
 
     /// @param level INFO where somebody wanted it so
     private void later(String cause, Level level) {
-        failures++;
+        // first: whoever sees that it failed sees why
         why = cause;
+        failures++;
         var pause = RestartBackoff.pause(failures);
         notBefore = System.nanoTime() + pause.toNanos();
         log.atLevel(level)

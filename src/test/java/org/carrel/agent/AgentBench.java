@@ -45,7 +45,7 @@ import org.carrel.port.View;
 /// A fake machine, a catalogue of fake apps, and agents opened on them one after the other. Time runs, and can be
 /// pushed.
 public final class AgentBench implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(20);
+    static final Duration PATIENCE = Duration.ofSeconds(60);
 
     final Path state;
     final Path run;

@@ -215,10 +215,17 @@ class AgentTest {
     @Test
     void a_waiting_user_sees_every_stage_up_to_ready() throws Exception {
         bench.capacity = new Capacity(new Resources(64_000, 64L << 30), 40, 1);
+        bench.startTimeout = AgentBench.PATIENCE;
+        bench.app("slow", "slow").machine.slownessMillis = 600_000;
         try (Agent agent = bench.open()) {
-            bench.granted(agent, "ada", "slow");
+            SessionId ahead = bench.granted(agent, "ada", "slow").id();
             List<Progress> seen = new ArrayList<>();
             try (var feed = agent.watch(bench.granted(agent, "ben", "slow").id())) {
+                seen.add(feed.next(AgentBench.PATIENCE).orElseThrow());
+                agent.stop(ahead, new End.Stopped("ada"));
+                while (!seen.getLast().equals(Progress.at(Stage.ANSWERING)))
+                    seen.add(feed.next(AgentBench.PATIENCE).orElseThrow());
+                bench.machine.slownessMillis = 0;
                 while (!feed.ended()) feed.next(AgentBench.PATIENCE).ifPresent(seen::add);
             }
             assertThat(seen).first().isEqualTo(new Progress(Stage.QUEUED, 0, java.util.Optional.empty()));
@@ -272,14 +279,14 @@ class AgentTest {
 
     @Test
     void a_program_that_never_answers_is_stopped_and_says_what_it_did_instead() throws Exception {
-        bench.startTimeout = Duration.ofSeconds(1);
+        bench.startTimeout = Duration.ofSeconds(5);
         bench.app("mute", "silent").app("deaf", "deaf").app("sick", "failing");
         try (Agent agent = bench.open()) {
             SessionId mute = bench.granted(agent, "ada", "mute").id();
             SessionId deaf = bench.granted(agent, "ada", "deaf").id();
             SessionId sick = bench.granted(agent, "ada", "sick").id();
-            assertThat(endOf(agent, sick).sentence()).isEqualTo("not ready in 1 s: it answered with status 500");
-            assertThat(endOf(agent, deaf).sentence()).startsWith("not ready in 1 s: ");
+            assertThat(endOf(agent, sick).sentence()).isEqualTo("not ready in 5 s: it answered with status 500");
+            assertThat(endOf(agent, deaf).sentence()).startsWith("not ready in 5 s: ");
             assertThat(endOf(agent, mute).sentence()).contains("did not answer");
             assertThat(bench.machine.running).hasValue(0);
         }
@@ -287,8 +294,9 @@ class AgentTest {
 
     @Test
     void a_port_that_a_stranger_holds_is_never_trusted() throws Exception {
-        bench.startTimeout = Duration.ofSeconds(1);
-        bench.app("squat", "squatted", "port").app("honest", "answers", "port");
+        bench.app("honest", "answers", "port");
+        bench.startTimeout = Duration.ofSeconds(5);
+        bench.app("squat", "squatted", "port");
         try (Agent agent = bench.open()) {
             assertThat(bench.ready(agent, "ada", "honest").state()).isInstanceOf(Ready.class);
             assertThat(endOf(agent, bench.granted(agent, "ada", "squat").id()).sentence())

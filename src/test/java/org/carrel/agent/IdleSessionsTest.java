@@ -14,7 +14,9 @@ import org.carrel.domain.quota.GroupRules;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionState.Ended;
+import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.kind.ShinyDriver;
+import org.carrel.port.Sample;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
@@ -68,31 +70,52 @@ class IdleSessionsTest {
         }
     }
 
-    /// The session may be unused for two seconds, and R computes for six.
+    /// The session may be unused for an hour, and R computes for two.
     @Test
     @Needs(Thing.R)
     void an_r_that_computes_is_not_idle_before_it_is_done() throws Exception {
         Path app = Files.createDirectory(root.resolve("app"));
-        Path done = root.resolve("done");
+        Path enough = root.resolve("enough");
         Files.writeString(app.resolve("app.R"), """
                 library(shiny)
-                later::later(function() {
-                  began <- proc.time()[["elapsed"]]
-                  while (proc.time()[["elapsed"]] - began < 6) sum(sqrt(1:10000))
-                  file.create("%s")
-                }, 0.5)
+                compute <- function() {
+                  for (i in 1:1000) sum(sqrt(1:10000))
+                  if (!file.exists("%s")) later::later(compute, 0.001)
+                }
+                later::later(compute)
                 shinyApp(fluidPage("hi"), function(input, output) {})
-                """.formatted(done));
+                """.formatted(enough));
         try (RealBench bench = new RealBench(root.resolve("state"))) {
             bench.memoryBytes = 512L << 20;
-            bench.idle = new IdlePolicy(Optional.of(Duration.ofSeconds(2)), Duration.ZERO, Optional.empty());
+            bench.idle = new IdlePolicy(Optional.of(Duration.ofHours(1)), Duration.ZERO, Optional.empty());
             bench.app("desk", new ShinyDriver(false), Optional.of(app), Duration.ofSeconds(60));
             try (Agent agent = bench.open()) {
                 Session session = bench.granted(agent, "ada", "desk");
+                AgentBench.await(agent, session.id(), "ready");
+                for (int minutes = 20; minutes <= 120; minutes += 20) {
+                    bench.pushed.set(Duration.ofMinutes(minutes));
+                    // the first may have been judged before the time was pushed
+                    for (int samples = 0; samples < 2; samples++) awaitComputingAnew(agent, session);
+                }
+                Files.createFile(enough);
+                awaitVerdict(agent, session, "it worked just now");
+                Await.until("it is stopped", AgentBench.PATIENCE, () -> {
+                    bench.pushed.updateAndGet(it -> it.plusMinutes(1));
+                    return !(agent.current().session(session.id()).orElseThrow().state() instanceof Ready);
+                });
                 assertThat(reason(agent, session)).startsWith("nobody has used it for");
-                assertThat(done).exists();
             }
         }
+    }
+
+    private static void awaitComputingAnew(Agent agent, Session session) throws InterruptedException {
+        Optional<Sample> before = agent.current().sample(session.id());
+        AgentBench.await(
+                agent,
+                view -> !view.sample(session.id()).equals(before)
+                        && view.sample(session.id())
+                                .filter(sample -> sample.verdict().reason().startsWith("it is computing"))
+                                .isPresent());
     }
 
     /// Before time is pushed: its age is counted from what stands there.

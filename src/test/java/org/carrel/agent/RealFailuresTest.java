@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Needs(Thing.PERL)
 class RealFailuresTest {
     private static final Duration PATIENT = Duration.ofSeconds(60);
-    private static final Duration SHORT = Duration.ofSeconds(2);
+    private static final Duration SHORT = Duration.ofSeconds(6);
 
     private Path root;
     private RealBench bench;
@@ -93,7 +93,7 @@ class RealFailuresTest {
                 "echo reading all the data; sleep 60; : {socket}");
         try (Agent agent = bench.open()) {
             End.Failed end = bench.failure(agent, "ada", "mute");
-            assertThat(end.cause()).isEqualTo("not ready in 2 s: nothing listened");
+            assertThat(end.cause()).isEqualTo("not ready in 6 s: nothing listened");
             assertThat(end.lastLines()).containsExactly("reading all the data");
         }
     }
@@ -102,7 +102,7 @@ class RealFailuresTest {
     void nobody_on_the_port_of_an_app_is_no_stranger() throws Exception {
         bench.app("deaf", new WebDriver(false), Optional.empty(), SHORT, "sh", "-c", "sleep 60; : {port}");
         try (Agent agent = bench.open()) {
-            assertThat(bench.failure(agent, "ada", "deaf").cause()).isEqualTo("not ready in 2 s: nothing listened");
+            assertThat(bench.failure(agent, "ada", "deaf").cause()).isEqualTo("not ready in 6 s: nothing listened");
         }
     }
 

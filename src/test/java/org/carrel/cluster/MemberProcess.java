@@ -125,11 +125,11 @@ final class MemberProcess implements AutoCloseable {
         return answer;
     }
 
-    void signal(String signal) throws IOException, InterruptedException {
-        if (new ProcessBuilder("kill", "-" + signal, String.valueOf(process.pid()))
-                        .start()
-                        .waitFor()
-                != 0) throw new IOException("no process " + process.pid());
+    /// By one shell: what this JVM takes to start a second command would make the pause longer.
+    void pause(int seconds) throws IOException, InterruptedException {
+        String script = "kill -STOP %1$d && sleep %2$d && kill -CONT %1$d".formatted(process.pid(), seconds);
+        if (new ProcessBuilder("sh", "-c", script).start().waitFor() != 0)
+            throw new IOException("no process " + process.pid());
     }
 
     void kill() {

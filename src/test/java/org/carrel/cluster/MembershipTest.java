@@ -66,9 +66,7 @@ class MembershipTest {
             for (int round = 0; round < ROUNDS; round++) {
                 TimeUnit.SECONDS.sleep(5);
                 long stopped = System.currentTimeMillis();
-                three.getFirst().signal("STOP");
-                TimeUnit.SECONDS.sleep(3); // the length of the pause is what is tried
-                three.getFirst().signal("CONT");
+                three.getFirst().pause(3);
                 TimeUnit.SECONDS.sleep(6);
                 for (MemberProcess member : three)
                     assertThat(member.lines().stream().filter(line -> line.millis() >= stopped))

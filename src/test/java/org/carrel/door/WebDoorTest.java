@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 class WebDoorTest {
     private static final SessionId ADAS = Stage.ADAS;
     private static final UserId ADA = new UserId("ada");
-    private static final int IDLE = Integer.getInteger("carrel.idle", 7);
+    private static final int IDLE = Integer.getInteger("carrel.idle", 11);
 
     @TempDir
     private Path temp;

@@ -109,15 +109,21 @@ class ContainersTest {
             List<Stranger> visitors = Stream.generate(() -> new Stranger(carrel.port, "/app/open"))
                     .limit(4)
                     .toList();
-            List<Future<String>> pages =
-                    visitors.stream().map(visitor -> at.submit(visitor::arrive)).toList();
+            List<Future<String>> pages = visitors.stream()
+                    .map(visitor -> at.submit(() -> {
+                        String page = visitor.arrive();
+                        // at once: it may be idle by the time the last one has arrived
+                        assertThat(names()).contains("carrel-" + visitor.session());
+                        return page;
+                    }))
+                    .toList();
             for (Future<String> page : pages) assertThat(page.get()).contains("edition");
             for (Stranger visitor : visitors) {
                 assertThat(visitor.statuses).as(visitor.toString()).isSubsetOf(200, 302, 303);
                 containers.add("carrel-" + visitor.session());
             }
         }
-        assertThat(names()).containsAll(containers).doesNotHaveDuplicates();
+        assertThat(containers).doesNotHaveDuplicates();
         RunningCarrel.await("their containers are gone", () -> {
             try {
                 return names().stream().noneMatch(containers::contains);

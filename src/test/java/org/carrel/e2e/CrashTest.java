@@ -64,6 +64,7 @@ class CrashTest {
         try (RunningCarrel carrel = RunningCarrel.demo()) {
             JsonNode session = carrel.start("ada", "counter", "default");
             long pid = pidOf(session);
+            carrel.awaitWrittenDown(session.get("id").asText());
             for (int round = 1; round <= ROUNDS; round++) {
                 carrel.kill9();
                 List<Path> records;

@@ -78,6 +78,7 @@ class FullDiskTest {
             carrel.startAgain();
             String running = carrel.start("ada", "stub", "before").path("id").asText();
             carrel.token("admin");
+            carrel.awaitWrittenDown(running);
             fault.begin(disk);
             carrel.kill9();
             carrel.startAgain();

@@ -11,8 +11,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.carrel.cluster.Members;
 import org.carrel.support.Needs;
@@ -110,15 +112,13 @@ class HomesTest {
         RunningCarrel dead = old.equals("n1") ? first : second;
         RunningCarrel alive = dead == first ? second : first;
         said(dead, one, "1 beginnings here");
-        await("there is a copy", () -> home(alive).path("replicas").size() == 1);
-        // one that began after the session had written
-        Instant copied =
-                Instant.parse(home(alive).path("replicas").get(0).get("at").asText());
-        await(
-                "there is another",
-                () -> Instant.parse(
-                                home(alive).path("replicas").get(0).get("at").asText())
-                        .isAfter(copied));
+        // the second is one that began after the session had written; a machine that is slow to answer tells of none
+        Set<String> copied = new HashSet<>();
+        await("there is a copy, and then another", () -> {
+            JsonNode replicas = home(alive).path("replicas");
+            if (replicas.size() == 1) copied.add(replicas.get(0).get("at").asText());
+            return copied.size() > 1;
+        });
         String restore = "/api/v1/homes/ada/restore";
         assertThat(alive.send("ada", "POST", restore, "{}").statusCode())
                 .as("its machine answers")

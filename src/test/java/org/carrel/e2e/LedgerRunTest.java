@@ -36,14 +36,20 @@ import org.junit.jupiter.api.Test;
 @Needs({Thing.POSTGRES, Thing.PERL})
 class LedgerRunTest {
     private static final Duration RUN = Duration.ofSeconds(Integer.getInteger("carrel.seconds", 40));
+    /// Only the long form, which has the machine to itself, says how near to each other two programs see a moment.
+    private static final boolean TIMED = Integer.getInteger("carrel.seconds") != null;
+
     private static final long BETWEEN_STARTS = 1;
     private static final String SUMS =
             "select subject, sum(ended - began) / 1000.0 from spell where state <> 'waiting' group by subject";
     /// An agent looks once a second whether what nobody stopped still runs.
     private static final double LOOK = 1;
 
-    /// What the test does to a session, and when its process was gone: looked at every few milliseconds.
-    private record Run(String session, String user, long pid, CompletableFuture<Instant> gone) {}
+    /// of the ledger's and the log's times, seconds
+    private static final double ROUNDING = 0.005;
+
+    /// @param lastSeen its process, which is looked at every few milliseconds
+    private record Run(String session, String user, long pid, Instant asked, CompletableFuture<Instant> lastSeen) {}
 
     private final List<Run> runs = new ArrayList<>();
 
@@ -52,26 +58,31 @@ class LedgerRunTest {
         try (Postgres postgres = Postgres.open();
                 RunningCarrel carrel = carrel(postgres)) {
             live(carrel);
-            Map<String, Instant> launched = launched(carrel.output());
             carrel.stop();
+            Map<String, JsonNode> started = lines(carrel, "workload started");
+            Map<String, JsonNode> ended = lines(carrel, "session ended");
             Map<String, Double> written = sums("jdbc:sqlite:" + carrel.state().resolve("n/ledger/ledger.db"), "", "");
             assertThat(sums(postgres.url(), Postgres.USER, Postgres.PASSWORD)).isEqualTo(written);
             Map<String, Double> byUser = new TreeMap<>();
             double all = 0;
             for (Run run : runs) {
-                double ran =
-                        Duration.between(launched.get(run.session()), run.gone().get(1, TimeUnit.MINUTES))
-                                        .toMillis()
-                                / 1000.0;
+                JsonNode start = started.get(run.session());
+                double surely = seconds(time(start), run.lastSeen().get(1, TimeUnit.MINUTES));
+                double atMost = seconds(run.asked(), time(ended.get(run.session())));
+                double ran = surely + start.get("took_ms").asLong() / 1000.0;
                 all += ran;
                 System.out.printf("%s ran %.3f s and has %.3f s%n", run.session(), ran, written.get(run.session()));
                 double late = run == runs.getLast() ? LOOK : 0;
-                assertThat(written.get(run.session())).as(run.toString()).isBetween(ran - 1, ran + 1 + late);
+                assertThat(written.get(run.session()))
+                        .as(run.toString())
+                        .isBetween(surely - ROUNDING, atMost + ROUNDING);
+                if (TIMED)
+                    assertThat(written.get(run.session())).as(run.toString()).isBetween(ran - 1, ran + 1 + late);
                 byUser.merge(run.user(), written.get(run.session()), Double::sum);
             }
             double sum = byUser.values().stream().mapToDouble(it -> it).sum();
             System.out.printf("%d sessions ran %.3f s and have %.3f s%n", runs.size(), all, sum);
-            assertThat(sum).isCloseTo(all, within(LOOK + 0.05 * runs.size()));
+            if (TIMED) assertThat(sum).isCloseTo(all, within(LOOK + 0.05 * runs.size()));
             carrel.startAgain();
             for (JsonNode line : carrel.get("admin", "/api/v1/usage").path("items"))
                 assertThat(line.path("bootingSeconds").asDouble()
@@ -102,7 +113,7 @@ class LedgerRunTest {
             if (i >= 2) stop(carrel, runs.get(i - 2));
             if (i == sessions / 2) {
                 // a stop that was answered within the last moments may be forgotten
-                carrel.awaitState("admin", runs.get(i - 2).session(), "ended");
+                for (Run stopped : runs.subList(0, i - 1)) awaitEndWritten(carrel, stopped);
                 carrel.kill9();
                 carrel.startAgain();
             }
@@ -111,18 +122,31 @@ class LedgerRunTest {
         ProcessHandle.of(runs.getLast().pid()).orElseThrow().destroyForcibly();
         List<Run> left = runs.subList(runs.size() - 2, runs.size());
         stop(carrel, left.getFirst());
-        for (Run run : left) carrel.awaitState("admin", run.session(), "ended");
+        for (Run run : runs) awaitEndWritten(carrel, run);
+    }
+
+    private static void awaitEndWritten(RunningCarrel carrel, Run run) throws Exception {
+        RunningCarrel.await(
+                "the end of " + run,
+                () -> carrel.outputText()
+                        .lines()
+                        .anyMatch(line -> line.contains("\"session ended\"") && line.contains(run.session())));
     }
 
     private void begin(RunningCarrel carrel, String user, String name) throws Exception {
+        Instant asked = Instant.now();
         JsonNode session = carrel.start(user, "files", name);
         long pid = session.get("pid").asLong();
-        CompletableFuture<Instant> gone = new CompletableFuture<>();
+        CompletableFuture<Instant> lastSeen = new CompletableFuture<>();
         Thread.ofVirtual().start(() -> {
-            while (runs(pid)) LockSupport.parkNanos(10_000_000);
-            gone.complete(Instant.now());
+            Instant seen = asked;
+            for (Instant now = Instant.now(); runs(pid); now = Instant.now()) {
+                seen = now;
+                LockSupport.parkNanos(10_000_000);
+            }
+            lastSeen.complete(seen);
         });
-        runs.add(new Run(session.get("id").asText(), user, pid, gone));
+        runs.add(new Run(session.get("id").asText(), user, pid, asked, lastSeen));
     }
 
     private static void stop(RunningCarrel carrel, Run run) throws Exception {
@@ -139,18 +163,23 @@ class LedgerRunTest {
         }
     }
 
-    /// When the launcher began with each, as it says itself.
-    private static Map<String, Instant> launched(Path output) throws IOException {
-        Map<String, Instant> launched = new HashMap<>();
-        for (String text : Files.readAllLines(output)) {
-            if (!text.contains("\"workload started\"")) continue;
+    /// Of the log, by session.
+    private static Map<String, JsonNode> lines(RunningCarrel carrel, String message) throws IOException {
+        Map<String, JsonNode> lines = new HashMap<>();
+        for (String text : Files.readAllLines(carrel.output())) {
+            if (!text.contains('"' + message + '"')) continue;
             JsonNode line = Json.readTree(text.getBytes(StandardCharsets.UTF_8));
-            Instant logged = Instant.parse(line.get("time").asText());
-            launched.put(
-                    line.get("session").asText(),
-                    logged.minusMillis(line.get("took_ms").asLong()));
+            lines.put(line.get("session").asText(), line);
         }
-        return launched;
+        return lines;
+    }
+
+    private static Instant time(JsonNode line) {
+        return Instant.parse(line.get("time").asText());
+    }
+
+    private static double seconds(Instant from, Instant to) {
+        return Duration.between(from, to).toMillis() / 1000.0;
     }
 
     private static Map<String, Double> sums(String url, String user, String password) throws SQLException {

@@ -39,8 +39,9 @@ class LongTrafficTest {
                         .as("it still has what is under way")
                         .isTrue();
 
-                download.readLines(LINES / 100, LINES);
+                // the upload first: it may be silent for a minute, the download's reader for five
                 upload.writeLines(LINES / 2, LINES);
+                download.readLines(LINES / 100, LINES);
                 assertThat(upload.answer()).isEqualTo("lines " + LINES);
                 over.set(true);
                 echo.join();

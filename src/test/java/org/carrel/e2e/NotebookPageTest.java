@@ -7,7 +7,12 @@ import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.LocatorAssertions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.carrel.support.Await;
 import org.carrel.support.Chromium;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
@@ -22,7 +27,9 @@ import org.junit.jupiter.api.Test;
 class NotebookPageTest {
     private static final double SLOW = 90_000;
     private static final int LINES = 12;
-    private static final String CELL = "for (i in 1:" + LINES + ") { Sys.sleep(1); cat(i, '\\\\n'); flush.console() }";
+    /// After its second line it waits for a file: a line that is on its way in the moment of the kill is lost.
+    private static final String CELL = "for (i in 1:" + LINES + ") { Sys.sleep(1); cat(i, '\\\\n'); flush.console();"
+            + " while (i == 2 && !file.exists('%s')) Sys.sleep(0.1) }";
 
     @Test
     void output_of_a_running_cell_arrives_after_carrel_was_killed() throws Exception {
@@ -33,7 +40,8 @@ class NotebookPageTest {
             page.setDefaultTimeout(SLOW);
             JsonNode session = carrel.start("ada", "notebook", "default");
             String id = session.get("id").asText();
-            carrel.raw("ada", id, "PUT", "/s/" + id + "/api/contents/long.ipynb", notebook());
+            Path missed = carrel.state().resolve("missed");
+            carrel.raw("ada", id, "PUT", "/s/" + id + "/api/contents/long.ipynb", notebook(CELL.formatted(missed)));
             Visit.signIn(page, carrel, "ada");
             page.navigate(session.get("url").asText());
             page.waitForURL(Pattern.compile(".*/tree.*"));
@@ -43,8 +51,19 @@ class NotebookPageTest {
             page.keyboard().press("Shift+Enter");
             assertThat(page.locator(".output").first()).containsText("2", within());
             carrel.kill9();
+            Path log = logOf(carrel, id);
+            Await.until(
+                    "the notebook server misses its page",
+                    () -> Files.readString(log).contains("Starting buffering"));
+            Files.createFile(missed);
             carrel.startAgain();
             assertThat(page.locator(".output").first()).hasText(Pattern.compile(everyLineOnce()), inAll());
+        }
+    }
+
+    private static Path logOf(RunningCarrel carrel, String id) throws IOException {
+        try (Stream<Path> all = Files.walk(carrel.state())) {
+            return all.filter(file -> file.endsWith(id + "/log")).findFirst().orElseThrow();
         }
     }
 
@@ -54,10 +73,10 @@ class NotebookPageTest {
         return lines.append("\\s*$").toString();
     }
 
-    private static String notebook() {
+    private static String notebook(String cell) {
         return "{\"type\":\"notebook\",\"format\":\"json\",\"content\":{\"nbformat\":4,\"nbformat_minor\":4,\"metadata\":"
                 + "{\"kernelspec\":{\"name\":\"ir\",\"display_name\":\"R\",\"language\":\"R\"}},\"cells\":[{\"cell_type\":"
-                + "\"code\",\"execution_count\":null,\"metadata\":{},\"outputs\":[],\"source\":\"" + CELL + "\"}]}}";
+                + "\"code\",\"execution_count\":null,\"metadata\":{},\"outputs\":[],\"source\":\"" + cell + "\"}]}}";
     }
 
     private static LocatorAssertions.ContainsTextOptions within() {

@@ -282,6 +282,7 @@ class PublishedInUseTest {
         RunningCarrel gateway = at(number);
         RawWebSocket page = gateway.webSocket(
                 "ada", gateway.start("ada", "tides", "open" + number).get("id").asText(), "/websocket/");
+        page.keepAlive();
         page.sendText("{\"method\":\"init\",\"data\":{\"n\":1,\".clientdata_output_out_hidden\":false}}");
         assertThat(page.await(said -> said.contains("one heard 1"))).isPresent();
         return page;

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /// A WebSocket whose every header is the test's choice: `Host` too, which the JDK's client keeps for itself.
@@ -25,7 +26,7 @@ final class RawWebSocket implements AutoCloseable {
     /// Dials 127.0.0.1. Look at `statusLine` before using it.
     RawWebSocket(int port, String host, String path, String... headers) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        socket.setSoTimeout(30_000);
+        socket.setSoTimeout(60_000);
         in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
         StringBuilder head = new StringBuilder("GET " + path + " HTTP/1.1\r\nHost: " + host
                 + "\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: "
@@ -41,6 +42,24 @@ final class RawWebSocket implements AutoCloseable {
         return statusLine.contains(" 101 ");
     }
 
+    /// For one that nobody reads for long: a gateway closes what answers no ping. Source: RFC 6455, 5.5.3.
+    void keepAlive() {
+        Thread.ofVirtual().start(() -> {
+            try {
+                while (true) {
+                    TimeUnit.SECONDS.sleep(5);
+                    write(new byte[] {(byte) 0x8a, (byte) 0x80, 0, 0, 0, 0});
+                }
+            } catch (IOException | InterruptedException closed) {
+                // whoever reads it is told
+            }
+        });
+    }
+
+    private synchronized void write(byte[] frame) throws IOException {
+        socket.getOutputStream().write(frame);
+    }
+
     void sendText(String text) throws IOException {
         byte[] payload = text.getBytes(StandardCharsets.UTF_8);
         ByteArrayOutputStream frame = new ByteArrayOutputStream();
@@ -53,10 +72,10 @@ final class RawWebSocket implements AutoCloseable {
         }
         frame.writeBytes(new byte[4]); // the mask 0 changes nothing and is a legal mask
         frame.writeBytes(payload);
-        socket.getOutputStream().write(frame.toByteArray());
+        write(frame.toByteArray());
     }
 
-    /// @return the first text message that is wanted; empty when none came in 30 s or the other side closed
+    /// @return the first text message that is wanted; empty when none came in 60 s or the other side closed
     Optional<String> await(Predicate<String> wanted) throws IOException {
         try {
             while (true) {
@@ -74,7 +93,7 @@ final class RawWebSocket implements AutoCloseable {
         }
     }
 
-    /// Reads until the other side closes, for at most 30 s.
+    /// Reads until the other side closes, for at most 60 s.
     /// @return the code it gave; 1006 when it closed without one
     int awaitClose() throws IOException {
         while (true) {

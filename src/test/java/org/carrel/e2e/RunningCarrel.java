@@ -26,10 +26,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.carrel.server.SeveralNodes;
+import org.carrel.support.Await;
 import org.carrel.support.FreePort;
 import org.carrel.support.PemFiles;
 import org.carrel.support.ProgramJar;
@@ -289,7 +291,7 @@ final class RunningCarrel implements AutoCloseable {
 
     /// Asks for a session and waits until it is ready.
     JsonNode start(String user, String app, String name) throws Exception {
-        return started(user, "{\"app\":\"" + app + "\",\"name\":\"" + name + "\"}");
+        return ready(user, begin(user, "{\"app\":\"" + app + "\",\"name\":\"" + name + "\"}"));
     }
 
     /// Machines by name, as this program sees them.
@@ -304,13 +306,38 @@ final class RunningCarrel implements AutoCloseable {
         return states;
     }
 
-    /// On a certain machine of its cluster.
+    /// On a certain machine of its cluster. One that has just joined is up before it has told which apps it has.
     JsonNode startAt(String node, String user, String app, String name) throws Exception {
-        return started(user, "{\"app\":\"" + app + "\",\"name\":\"" + name + "\",\"node\":\"" + node + "\"}");
+        String body = "{\"app\":\"" + app + "\",\"name\":\"" + name + "\",\"node\":\"" + node + "\"}";
+        return ready(user, begin(user, body, answer -> answer.body().contains("no machine can take")));
     }
 
-    private JsonNode started(String user, String body) throws Exception {
-        HttpResponse<String> begun = send(user, "POST", "/api/v1/sessions", body);
+    /// Asks for a session; again when it is told to, as by a machine that is busy.
+    HttpResponse<String> begin(String user, String body) throws Exception {
+        return begin(user, body, _ -> false);
+    }
+
+    private HttpResponse<String> begin(String user, String body, Predicate<HttpResponse<String>> early)
+            throws Exception {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        while (true) {
+            HttpResponse<String> answer = send(user, "POST", "/api/v1/sessions", body);
+            boolean later = answer.statusCode() == 503 && answer.body().contains("try again in a moment");
+            if (!later && !early.test(answer) || System.nanoTime() > deadline) return answer;
+            TimeUnit.MILLISECONDS.sleep(200);
+        }
+    }
+
+    /// A session is shown as ready a moment before its journal says so.
+    void awaitWrittenDown(String id) throws Exception {
+        Path records = state.resolve(demo ? "demo/n1" : "n").resolve("agent/journal/" + id);
+        for (String record : List.of("record", "record.bak"))
+            Await.until(
+                    "the start of " + id + " is written down",
+                    () -> Files.readString(records.resolve(record)).contains("\"readyAt\""));
+    }
+
+    private JsonNode ready(String user, HttpResponse<String> begun) throws Exception {
         if (begun.statusCode() / 100 != 2) throw new AssertionError("start refused: " + begun.body());
         return awaitState(user, JSON.readTree(begun.body()).get("id").asText(), "ready");
     }

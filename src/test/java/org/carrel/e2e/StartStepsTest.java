@@ -60,6 +60,8 @@ class StartStepsTest {
         }
         carrel.kill9();
         Optional<Long> leader = leader(id);
+        // looked for now: the next agent writes such files too
+        List<Path> halfWritten = leavings(node.resolve("agent/journal"));
         carrel.startAgain();
 
         String what = "killed at " + step + ", session " + id;
@@ -73,7 +75,7 @@ class StartStepsTest {
                             && !Files.exists(sockets.resolve(id))
                             && isEmpty(node.resolve("boxes/" + id + "/tmp")));
         }
-        assertThat(leavings(node.resolve("agent/journal"))).as(what).isEmpty();
+        assertThat(halfWritten).as(what).noneMatch(Files::exists);
 
         JsonNode next = carrel.start("ben", "counter", name);
         if (leader.isPresent()) {

@@ -134,8 +134,7 @@ class TwoNodesTest {
             for (int i = 0; i < 8; i++) {
                 RunningCarrel at = i % 2 == 0 ? one : two;
                 String wanted = "{\"app\":\"hello\",\"name\":\"many" + i + "\"}";
-                answers.add(many.submit(() ->
-                        at.send("admin", "POST", "/api/v1/sessions", wanted).statusCode()));
+                answers.add(many.submit(() -> at.begin("admin", wanted).statusCode()));
             }
         }
         List<Integer> statuses = new ArrayList<>();

@@ -26,9 +26,15 @@ class UserOfAllNodesTest {
             RunningCarrel second = cluster.nodes().get(1);
             RunningCarrel third = cluster.nodes().getLast();
             post(first, "", "{\"user\":\"zoe\",\"password\":\"" + RunningCarrel.PASSWORD + "\"}");
+            RunningCarrel.await("the second machine knows her", () -> letsIn(second, "zoe"));
             String session =
                     second.startAt("n2", "zoe", "hello", "default").get("id").asText();
             RunningCarrel.await("the third machine knows her", () -> letsIn(third, "zoe"));
+            // a machine is up before it has told of itself
+            Await.until("both are asked", () -> {
+                String said = first.command("check", "--user", "zoe").said();
+                return said.contains("account of n2") && said.contains("account of n3");
+            });
             assertThat(first.command("check", "--user", "zoe").said())
                     .contains("account of n2: none, so a uid", "account of n3: none, so a uid")
                     .doesNotContain("account of n1");

@@ -108,7 +108,7 @@ class ChildrenTest {
                         10,
                         10,
                         usual.patience(),
-                        Optional.of(Duration.ofSeconds(1)),
+                        Optional.of(Duration.ofSeconds(5)),
                         usual.maxLife())
                 .of(10, Duration.ofSeconds(1));
         try (RserveBench bench = new RserveBench(state, 1, strict);

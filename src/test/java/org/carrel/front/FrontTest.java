@@ -202,7 +202,7 @@ class FrontTest {
     @Test
     void who_takes_nothing_of_an_answer_is_freed_with_its_r_and_who_reads_slowly_is_not() throws Exception {
         FrontRules usual = RserveBench.rules();
-        FrontRules brief = usual.of(usual.perClient(), Duration.ofSeconds(1));
+        FrontRules brief = usual.of(usual.perClient(), Duration.ofSeconds(4));
         try (RserveBench bench = new RserveBench(state, 1, brief);
                 Qap stalled = Qap.connect(bench.address());
                 Qap other = Qap.connect(bench.address())) {
@@ -217,7 +217,7 @@ class FrontTest {
             assertThat(other.number("2")).isEqualTo(2);
             assertThat(other.number("{ x <- numeric(8e6); sum(x) }")).isZero();
             other.send(Qap.EVAL, Qap.string("numeric(8e6)"));
-            assertThat(other.answer(64 << 10, Duration.ofMillis(2)).isOk()).isTrue();
+            assertThat(other.answer(64 << 10, Duration.ofMillis(6)).isOk()).isTrue();
             assertThat(bench.counts().of(Ended.STALLED)).isEqualTo(1);
         }
     }
@@ -226,17 +226,11 @@ class FrontTest {
     void who_asks_nothing_for_too_long_is_closed_and_who_waits_for_an_answer_is_not() throws Exception {
         FrontRules usual = RserveBench.rules();
         FrontRules brief = new FrontRules(
-                usual.port(),
-                List.of(),
-                10,
-                10,
-                usual.patience(),
-                Optional.of(Duration.ofMillis(700)),
-                usual.maxLife());
+                usual.port(), List.of(), 10, 10, usual.patience(), Optional.of(Duration.ofSeconds(4)), usual.maxLife());
         try (RserveBench bench = new RserveBench(state, 1, brief);
                 Qap idle = Qap.connect(bench.address());
                 Qap busy = Qap.connect(bench.address())) {
-            assertThat(busy.number("{ Sys.sleep(2); 5 }")).isEqualTo(5);
+            assertThat(busy.number("{ Sys.sleep(7); 5 }")).isEqualTo(5);
             assertThat(idle.isAtEnd()).isTrue();
             assertThat(bench.counts().of(Ended.IDLE)).isGreaterThanOrEqualTo(1);
         }

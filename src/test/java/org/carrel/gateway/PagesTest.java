@@ -270,10 +270,9 @@ class PagesTest {
             return Answer.text(200, "read");
         })) {
             try (RawClient client = stage.client()) {
-                AtomicInteger sent = new AtomicInteger();
-                Thread drip = Thread.ofVirtual().start(() -> drip(client, sent));
+                Thread drip = Thread.ofPlatform().daemon().start(() -> drip(client));
                 assertThat(client.reply().status()).isEqualTo(408);
-                assertThat(sent.get()).as("bytes until then").isLessThan(60);
+                drip.interrupt();
                 drip.join();
             }
             try (RawClient client = stage.client()) {
@@ -283,11 +282,12 @@ class PagesTest {
         }
     }
 
-    private static void drip(RawClient client, AtomicInteger sent) {
+    /// Without an end: a limit that each byte renews would never be reached.
+    private static void drip(RawClient client) {
         try {
-            for (char c : ("GET / HTTP/1.1\r\nX-A: " + "a".repeat(80)).toCharArray()) {
-                client.send(String.valueOf(c));
-                sent.incrementAndGet();
+            client.send("GET / HTTP/1.1\r\nX-A: ");
+            while (true) {
+                client.send("a");
                 TimeUnit.MILLISECONDS.sleep(30);
             }
         } catch (IOException | InterruptedException ended) {

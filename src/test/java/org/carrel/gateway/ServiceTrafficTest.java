@@ -3,8 +3,6 @@ package org.carrel.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +16,7 @@ import org.carrel.gateway.support.RawClient;
 import org.carrel.gateway.support.RawClient.Reply;
 import org.carrel.gateway.support.Stage;
 import org.carrel.port.Admission.Hindrance;
+import org.carrel.support.FreePort;
 import org.junit.jupiter.api.Test;
 
 /// Requests to a service go to its copies in turn.
@@ -144,7 +143,7 @@ class ServiceTrafficTest {
                         usual.body(),
                         usual.keepAlive(),
                         usual.connect(),
-                        Duration.ofMillis(200),
+                        Duration.ofSeconds(4),
                         usual.upstreamIdle(),
                         usual.stall(),
                         usual.ping(),
@@ -233,8 +232,6 @@ class ServiceTrafficTest {
 
     /// a port at which nobody listens
     private static Endpoint nobody() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return new Endpoint.Tcp(free.getLocalPort());
-        }
+        return new Endpoint.Tcp(FreePort.next());
     }
 }

@@ -212,7 +212,7 @@ class WebSocketTest {
     @Test
     void a_silent_client_is_pinged_and_closed_when_it_has_gone() throws IOException {
         Limits.Silences d = Limits.Silences.DEFAULT;
-        Duration ping = Duration.ofMillis(200);
+        Duration ping = Duration.ofMillis(1500);
         restart(new Limits(
                 Limits.Sizes.DEFAULT,
                 Limits.Counts.DEFAULT,

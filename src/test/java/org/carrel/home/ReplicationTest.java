@@ -161,10 +161,18 @@ class ReplicationTest {
                 "a replica",
                 () -> machines.values().stream()
                         .anyMatch(machine -> machine.replica().isPresent()));
+        awaitCopied();
         return machines.values().stream()
                 .filter(machine -> machine.replica().isPresent())
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /// A replica is there before its sender is done, and until then a look passes its user over.
+    private void awaitCopied() throws Exception {
+        Await.until(
+                "the copy is over",
+                () -> machines.values().stream().noneMatch(machine -> machine.replicator.isUnderWay(ADA)));
     }
 
     @Test
@@ -230,6 +238,7 @@ class ReplicationTest {
         meet();
         second.replicator.look();
         Await.until("its next replica", () -> third.replica().isPresent());
+        awaitCopied();
         third.replicator.look();
         if (dies) {
             second.dead = true;
@@ -319,7 +328,6 @@ class ReplicationTest {
         now = now.plusSeconds(1);
         n1.replicator.look();
         Machine holder = holder();
-        Await.until("the copy is over", () -> !n1.replicator.isUnderWay(ADA));
 
         meet();
         n1.replicator.look();

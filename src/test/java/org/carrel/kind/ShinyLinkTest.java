@@ -233,10 +233,13 @@ class ShinyLinkTest {
     @Test
     void what_waits_for_a_page_that_is_away_is_bounded() throws Exception {
         try (LinkedApp app = app("CARREL_LINK_KEEP", "100000");
-                LinkedPage page = app.page()) {
+                LinkedPage page = app.page();
+                LinkedPage other = app.page()) {
             page.input("later", "300");
             page.until("\"soon\"");
             page.vanish();
+            Await.until("the page is missed", () -> hasTimer(other));
+            other.input("now", "1");
             app.awaitLog("ended: more than 100000 bytes waited for a page that was away");
             app.awaitLog("SESSION ENDED 1");
             assertThat(page.resume(app.dial())).startsWith("h 1 gone");

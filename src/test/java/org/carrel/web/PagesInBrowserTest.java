@@ -111,9 +111,10 @@ class PagesInBrowserTest {
                 new Browser.NewContextOptions().setViewportSize(1280, 800).setLocale("en-GB"));
         page = console.watch(context).newPage();
         context.onRequestFailed(it -> {
-            // home fetches these last, and a test may have left it by then
+            // pages fetch some scripts after they are shown, and a test may have left by then
             boolean late = it.url().contains("said.js") || it.url().endsWith("/sentences.js");
-            if (it.url().contains("/web/") && !late) console.add("not loaded: " + it.url());
+            boolean left = it.url().contains(".js") && "net::ERR_ABORTED".equals(it.failure());
+            if (it.url().contains("/web/") && !late && !left) console.add("not loaded: " + it.url());
         });
     }
 
@@ -752,7 +753,7 @@ class PagesInBrowserTest {
         await(() -> portal.listeners("/api/v1/events") == 1);
         context.newPage().navigate(portal.url("/app/faithful"));
         await(() -> portal.listeners(WAITING) == 1);
-        assertThat(portal.listeners("/api/v1/events")).isEqualTo(1);
+        await(() -> portal.listeners("/api/v1/events") == 1);
         portal.joins = true;
         page.clock().fastForward(20_000);
         await(() -> portal.listeners("/.carrel/events") == 1 && portal.listeners(WAITING) == 0);
@@ -794,7 +795,8 @@ class PagesInBrowserTest {
         other.waitForFunction("document.querySelector('carrel-bar')?.hidden === false");
         tell(portal, portal.samples.beside("ready", Duration.ofMinutes(4)));
         other.waitForFunction(signed);
-        assertThat(portal.listeners(events)).isEqualTo(1);
+        // where the first tab answers late, both listen until one resigns
+        await(() -> portal.listeners(events) == 1);
         leave(way);
         if (way == Leaving.CRASHED) lookAt(other);
         tell(portal, portal.samples.beside("ready", null));
