@@ -40,6 +40,10 @@ export async function formDialog(title, verb, fields, save) {
   const yes = h("button.primary", { type: "submit" }, verb);
   const form = h("form", {}, fields, problem, h("div.row.end", {}, h("button.plain", { type: "button", onclick: () => box.close() }, t("frame.cancel")), yes));
   const box = dialog(title, form);
+  // what was wrong with a file says nothing of the next one
+  form.onchange = (/** @type {Event} */ { target }) => {
+    if (target instanceof HTMLInputElement && target.type === "file") problem.textContent = "";
+  };
   form.onsubmit = async (/** @type {Event} */ event) => {
     event.preventDefault();
     if (yes.ariaDisabled) return;

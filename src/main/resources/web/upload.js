@@ -1,5 +1,5 @@
 // Publishing from the browser: a new app, or the next version of one.
-import { answerOf, facts, headersOf, post, Trouble } from "./api.js";
+import { answerOf, facts, headersOf, post, remove, Trouble } from "./api.js";
 import { bundleOf } from "./bundle.js";
 import { h } from "./dom.js";
 import { field, formDialog } from "./form.js";
@@ -24,8 +24,9 @@ export async function uploadForm(app) {
     doing.textContent = words;
     return (/** @type {number} */ part) => (bar.value = part);
   };
-  // one that was made stays the same at the next attempt
+  // a new one stays the same at the next attempt, once it has a version
   let guid = app?.guid;
+  let isEmpty = !app;
   let isBegun = false;
   const fields = [...choice.fields, app ? app.live && h("label.check", {}, preview, t("upload.preview")) : field("upload-name", t("upload.name"), name), progress];
   await formDialog(t(app ? "upload.version" : "upload.app"), t("upload.do"), fields, async (signal) => {
@@ -35,8 +36,12 @@ export async function uploadForm(app) {
       const packed = archive ?? (await pack(files, step(t("upload.packing")), signal));
       guid ??= (await (await post("/published", { name: name.value.trim() })).json()).guid;
       const { number } = await (await send(`/api/v1/published/${guid}/versions`, packed, step(t("upload.sending")), signal)).json();
+      isEmpty = false;
       await post(`/published/${guid}/deployments`, { version: number, preview: preview.checked });
       isBegun = true;
+    } catch (trouble) {
+      if (isEmpty && guid) await remove(`/published/${guid}`).then(() => (guid = undefined), () => {});
+      throw trouble;
     } finally {
       progress.hidden = true;
     }

@@ -50,6 +50,15 @@ final class ConnectCalls {
         return client.post(CONTENT, Map.of("name", name, "title", title), Content.class);
     }
 
+    /// A new one whose first upload failed.
+    void discard(String guid) {
+        try {
+            client.delete(CONTENT + "/" + guid);
+        } catch (IOException unreached) {
+            // it stays empty, and the next upload of its name goes into it
+        }
+    }
+
     void retitle(String guid, String title) throws IOException {
         client.patch(CONTENT + "/" + guid, Map.of("title", title));
     }

@@ -174,6 +174,9 @@ final class PublishCommand implements Callable<Integer> {
         try (UploadProgress progress =
                 new UploadProgress(environment, bundle.contents().bytes())) {
             uploaded = calls.upload(guid, out -> bundle.writeTo(out, progress));
+        } catch (IOException refused) {
+            if (known.isEmpty()) calls.discard(guid);
+            throw refused;
         }
         if (known.isPresent() && title.isPresent()) calls.retitle(guid, title.get());
         if (!values.isEmpty()) calls.setVariables(guid, values);

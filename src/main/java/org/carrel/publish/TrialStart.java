@@ -39,6 +39,9 @@ public record TrialStart(PublishedCatalog catalog, Agent agent, Sessions session
     private static final Pattern BYTE_ORDER_MARK =
             Pattern.compile("([^/\\s]+):1:1: unexpected input\\n1: (\uFEFF|<U\\+FEFF>)");
 
+    /// The call in which Shiny runs `app.R`: no code of the publisher's.
+    private static final String IN_SHINYS_WRAPPER = "Error in ..stacktraceon..({ :";
+
     /// Begins a session on this node, and on no other.
     public interface Agent {
         Begun begin(SessionKey key, RequestId once) throws InterruptedException;
@@ -136,7 +139,8 @@ public record TrialStart(PublishedCatalog catalog, Agent agent, Sessions session
                                         .takeWhile(line -> line.startsWith(" "))
                                         .limit(3))
                         .map(String::strip)
-                        .collect(Collectors.joining(" ")));
+                        .collect(Collectors.joining(" "))
+                        .replace(IN_SHINYS_WRAPPER, "Error:"));
         return Optional.empty();
     }
 }

@@ -138,6 +138,9 @@ class PublishCommandTest {
         Path large = Files.write(Path.of(directory, "large"), noise);
         assertThat(run("publish", directory)).isEqualTo(1);
         assertThat(errors()).contains("4 MiB");
+        assertThat(run("published", "versions", "refused"))
+                .as("no empty app is left")
+                .isEqualTo(4);
         Files.delete(large);
         Files.writeString(Path.of(directory, "manifest.json"), PublishClient.manifest("shiny"));
         assertThat(run("publish", directory)).isEqualTo(1);

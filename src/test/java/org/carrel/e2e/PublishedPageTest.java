@@ -9,9 +9,12 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
+import com.microsoft.playwright.options.ColorScheme;
+import com.microsoft.playwright.options.ScreenshotAnimations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.carrel.support.Chromium;
 import org.carrel.support.ConsoleErrors;
@@ -81,8 +84,17 @@ class PublishedPageTest {
         assertUsable(ada, "empty");
         press(ada, "Upload an app");
         prove(ada);
+        ada.locator("#upload-files").setInputFiles(Files.writeString(folder.resolveSibling("torn.tar.gz"), "half"));
+        assertThat(ada.locator("#upload-name")).hasValue("torn");
+        submit();
+        assertThat(ada.locator("dialog .problem")).not().isEmpty();
+        assertThat(ada.evaluate("async () => (await (await fetch('/api/v1/published')).json()).items.length"))
+                .as("apps after an upload that was refused")
+                .isEqualTo(0);
+        ada.locator("#upload-name").clear();
         choose("one");
         assertThat(ada.locator("dialog")).containsText("Shiny: 2 files");
+        assertThat(ada.locator("dialog .problem")).isEmpty();
         assertUsable(ada, "upload");
         submit();
         assertThat(ada.locator("h1")).hasText("Q3 <b>1");
@@ -239,9 +251,14 @@ class PublishedPageTest {
         for (int width : new int[] {360, 1280}) {
             page.setViewportSize(width, 800);
             if (!pictures.isEmpty())
-                page.screenshot(new Page.ScreenshotOptions()
-                        .setFullPage(true)
-                        .setPath(Path.of(pictures, name + "-" + width + ".png")));
+                for (ColorScheme scheme : List.of(ColorScheme.DARK, ColorScheme.LIGHT)) {
+                    page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(scheme));
+                    page.screenshot(new Page.ScreenshotOptions()
+                            .setFullPage(true)
+                            .setAnimations(ScreenshotAnimations.DISABLED)
+                            .setPath(Path.of(pictures, name + "-" + width + "-" + scheme + ".png")));
+                    assertThat(Chromium.barriers(page.mainFrame())).as(name).isEmpty();
+                }
             assertThat(
                             page.evaluate(
                                     "[...document.querySelectorAll('html, dialog')].some((it) => it.scrollWidth > it.clientWidth)"))

@@ -17,6 +17,12 @@ class TrialStartTest {
         assertThat(TrialStart.cause(unparsed("§")).orElseThrow()).endsWith("Error sourcing /srv/tides/app.R");
     }
 
+    @Test
+    void what_shiny_wraps_an_app_in_is_not_named_as_the_place_of_its_error() {
+        assertThat(TrialStart.cause(List.of("Error in ..stacktraceon..({ : no such table", "Execution halted")))
+                .contains("Error: no such table");
+    }
+
     /// As Shiny says it.
     private static List<String> unparsed(String first) {
         return List.of(
