@@ -18,8 +18,7 @@ record HungFiles(AgentParts agentParts) implements Troubles {
     @Override
     public List<Trouble> present() {
         Set<String> paths = new TreeSet<>();
-        for (Path path : agentParts.appFiles().hung(FileTimeouts.HANGS))
-            paths.add(path.normalize().toString());
+        for (Path path : agentParts.appFiles().hung(FileTimeouts.HANGS)) paths.add(path.toString());
         for (Launcher launcher : agentParts.launchers())
             try {
                 paths.addAll(launcher.hungFiles());

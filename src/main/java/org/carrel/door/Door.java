@@ -200,7 +200,8 @@ public final class Door implements AutoCloseable {
     private void awaitLastRequests() {
         try {
             while (!open.isEmpty()) {
-                Duration patience = open.stream().anyMatch(SessionStream::carriesHttp) ? LAST_REQUESTS : LAST_WORDS;
+                boolean asked = open.stream().anyMatch(stream -> stream.hasRequestOf(LAST_REQUESTS));
+                Duration patience = asked ? LAST_REQUESTS : LAST_WORDS;
                 if (System.nanoTime() - left > patience.toNanos()) return;
                 TimeUnit.MILLISECONDS.sleep(10);
             }

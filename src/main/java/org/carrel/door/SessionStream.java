@@ -50,6 +50,8 @@ final class SessionStream extends ChannelInboundHandlerAdapter {
     private volatile @Nullable Channel stream;
     private volatile @Nullable Lease lease;
     private volatile boolean http;
+    /// as `System.nanoTime`, the last bytes from the gateway
+    private volatile long heard;
     private boolean doubted;
 
     SessionStream(Door door, Peer peer) {
@@ -70,6 +72,7 @@ final class SessionStream extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
+        heard = System.nanoTime();
         if (spliced) {
             context.fireChannelRead(message);
             return;
@@ -271,8 +274,9 @@ final class SessionStream extends ChannelInboundHandlerAdapter {
         return Unpooled.wrappedBuffer(new byte[] {(byte) status.code()});
     }
 
-    boolean carriesHttp() {
-        return http;
+    /// Whether it carries HTTP and was asked something within this time. What is older is a long poll or a stream.
+    boolean hasRequestOf(Duration last) {
+        return http && System.nanoTime() - heard < last.toNanos();
     }
 
     /// At every tick. Short answers of a session that is being stopped may still come to their end: it is hung up at

@@ -8,7 +8,7 @@ public final class FileTimeoutException extends IOException {
     private static final long serialVersionUID = 1;
 
     FileTimeoutException(Path path) {
-        super("the disk or file server that holds " + path
+        super("the disk or file server that holds " + path.normalize()
                 + " doesn't answer; try again when it does, or tell your administrator");
     }
 }

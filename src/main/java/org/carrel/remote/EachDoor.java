@@ -80,7 +80,8 @@ final class EachDoor implements AutoCloseable {
         if (closed) followed.values().forEach(Thread::interrupt);
     }
 
-    /// Waits until each door that is known has answered once, or was found without anybody behind it.
+    /// Waits until each door that is known has answered or failed to. A slow handshake is tried twice: a program's
+    /// first takes long on a busy machine.
     /// @param deadline as `System.nanoTime`
     void awaitAsked(long deadline) throws InterruptedException {
         while (!closed && !asked.containsAll(peers.doors()) && System.nanoTime() - deadline < 0)
@@ -113,10 +114,10 @@ final class EachDoor implements AutoCloseable {
                 Thread.sleep(AFTER_OTHER_ROLE);
             } catch (IOException | IllegalArgumentException unheard) {
                 if (!failing) log.warn("{} not heard door={} cause=\"{}\"", name, door, unheard.getMessage());
-                failing = true;
                 answering.remove(door);
                 talk.failed();
-                if (!(unheard instanceof Unavailable nobody && nobody.isSlow())) asked.add(door);
+                if (failing || !(unheard instanceof Unavailable nobody && nobody.isSlow())) asked.add(door);
+                failing = true;
                 Thread.sleep(AFTER_FAILURE);
             }
     }

@@ -157,7 +157,7 @@ public final class Neighbours implements Views, AutoCloseable {
         if (now != board.current()) board.publish(now);
     }
 
-    /// Waits until each other node that is known has told its sessions, or hasn't answered.
+    /// Waits until each other node that is known has told its sessions, or can't be heard.
     /// @param deadline as `System.nanoTime`
     public void awaitAsked(long deadline) throws InterruptedException {
         followed.awaitAsked(deadline);

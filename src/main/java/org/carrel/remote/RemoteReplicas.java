@@ -13,9 +13,10 @@ record RemoteReplicas(RemoteNode node) implements ReplicaDesk {
     /// a disk may be slow
     private static final Duration DISK_PATIENCE = Duration.ofSeconds(60);
 
+    /// Who asks all machines says how long it waits for them.
     @Override
     public Kept kept() throws IOException, InterruptedException {
-        return node.ask(NodeCalls.REPLICAS, new Words.Nothing(), PATIENCE, ReplicaWords.Kept::kept);
+        return node.ask(NodeCalls.REPLICAS, new Words.Nothing(), DISK_PATIENCE, ReplicaWords.Kept::kept);
     }
 
     /// Who asks is known by this node's certificate.

@@ -70,7 +70,7 @@ public final class SharedNews implements AutoCloseable {
         });
     }
 
-    /// Waits until each other node that is known has told what it knows, or hasn't answered.
+    /// Waits until each other node that is known has told what it knows, or can't be heard.
     /// @param deadline as `System.nanoTime`
     public void awaitAsked(long deadline) throws InterruptedException {
         followed.awaitAsked(deadline);

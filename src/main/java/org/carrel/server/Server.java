@@ -110,7 +110,7 @@ import org.slf4j.LoggerFactory;
 /// root it waits for the starter.
 public final class Server implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Server.class);
-    /// Whoever connects waits meanwhile; all of it only where another node stands still. Enough for a second handshake.
+    /// Whoever connects waits meanwhile. Enough for two handshakes with a node that stands still.
     private static final Duration OTHERS_PATIENCE = Duration.ofSeconds(15);
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();

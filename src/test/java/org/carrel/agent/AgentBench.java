@@ -45,7 +45,9 @@ import org.carrel.port.View;
 /// A fake machine, a catalogue of fake apps, and agents opened on them one after the other. Time runs, and can be
 /// pushed.
 public final class AgentBench implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration PATIENCE = Duration.ofSeconds(20);
+    /// for a real R to start
+    static final Duration R_PATIENCE = Duration.ofSeconds(60);
 
     final Path state;
     final Path run;
@@ -197,8 +199,13 @@ public final class AgentBench implements AutoCloseable {
     }
 
     static Session await(Agent agent, SessionId id, String word) throws InterruptedException {
+        return await(agent, id, word, PATIENCE);
+    }
+
+    static Session await(Agent agent, SessionId id, String word, Duration patience) throws InterruptedException {
         View view = await(
                 agent,
+                patience,
                 seen -> seen.session(id)
                         .filter(session -> session.state().word().equals(word))
                         .isPresent());
@@ -206,7 +213,11 @@ public final class AgentBench implements AutoCloseable {
     }
 
     static View await(Agent agent, Predicate<View> holds) throws InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        return await(agent, PATIENCE, holds);
+    }
+
+    private static View await(Agent agent, Duration patience, Predicate<View> holds) throws InterruptedException {
+        long deadline = System.nanoTime() + patience.toNanos();
         try (Feed<View> views = agent.follow()) {
             while (System.nanoTime() < deadline) {
                 Optional<View> view = views.next(Duration.ofMillis(100));

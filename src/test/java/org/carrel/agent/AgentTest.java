@@ -215,7 +215,7 @@ class AgentTest {
     @Test
     void a_waiting_user_sees_every_stage_up_to_ready() throws Exception {
         bench.capacity = new Capacity(new Resources(64_000, 64L << 30), 40, 1);
-        bench.startTimeout = AgentBench.PATIENCE;
+        bench.startTimeout = Duration.ofMinutes(1);
         bench.app("slow", "slow").machine.slownessMillis = 600_000;
         try (Agent agent = bench.open()) {
             SessionId ahead = bench.granted(agent, "ada", "slow").id();

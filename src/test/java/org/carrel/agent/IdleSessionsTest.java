@@ -91,7 +91,7 @@ class IdleSessionsTest {
             bench.app("desk", new ShinyDriver(false), Optional.of(app), Duration.ofSeconds(60));
             try (Agent agent = bench.open()) {
                 Session session = bench.granted(agent, "ada", "desk");
-                AgentBench.await(agent, session.id(), "ready");
+                AgentBench.await(agent, session.id(), "ready", AgentBench.R_PATIENCE);
                 for (int minutes = 20; minutes <= 120; minutes += 20) {
                     bench.pushed.set(Duration.ofMinutes(minutes));
                     // the first may have been judged before the time was pushed
@@ -99,7 +99,7 @@ class IdleSessionsTest {
                 }
                 Files.createFile(enough);
                 awaitVerdict(agent, session, "it worked just now");
-                Await.until("it is stopped", AgentBench.PATIENCE, () -> {
+                Await.until("it is stopped", () -> {
                     bench.pushed.updateAndGet(it -> it.plusMinutes(1));
                     return !(agent.current().session(session.id()).orElseThrow().state() instanceof Ready);
                 });

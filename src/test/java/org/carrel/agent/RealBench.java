@@ -174,7 +174,9 @@ final class RealBench implements AutoCloseable {
     /// How its start failed; by then nothing of it may be left but its log.
     End.Failed failure(Agent agent, String owner, String app) throws Exception {
         SessionId id = granted(agent, owner, app).id();
-        End end = ((Ended) AgentBench.await(agent, id, "ended").state()).end();
+        End end = ((Ended) AgentBench.await(agent, id, "ended", AgentBench.R_PATIENCE)
+                        .state())
+                .end();
         Await.until(
                 "its processes' end",
                 () -> launcher.scan().stream().noneMatch(found -> found.id().equals(id)));

@@ -70,7 +70,7 @@ class RealSessionTest {
         try (Agent agent = open(app)) {
             Begun begun = agent.begin(AgentBench.key("ada", "desk"), new RequestId("click"));
             id = ((Begun.Granted) begun).session().id();
-            AgentBench.await(agent, id, "ready");
+            AgentBench.await(agent, id, "ready", AgentBench.R_PATIENCE);
             pid = pidOf(agent, id);
         }
         try (Agent agent = open(app)) {

@@ -93,9 +93,10 @@ final class RawWebSocket implements AutoCloseable {
         }
     }
 
-    /// Reads until the other side closes, for at most 60 s.
+    /// Reads until the other side closes, for at most 25 s: less than a ping, or the recheck of each minute, take.
     /// @return the code it gave; 1006 when it closed without one
     int awaitClose() throws IOException {
+        socket.setSoTimeout(25_000);
         while (true) {
             int first = in.read();
             if (first < 0) return 1006;

@@ -31,7 +31,7 @@ class UserOfAllNodesTest {
                     second.startAt("n2", "zoe", "hello", "default").get("id").asText();
             RunningCarrel.await("the third machine knows her", () -> letsIn(third, "zoe"));
             // a machine is up before it has told of itself
-            Await.until("both are asked", () -> {
+            Await.until("both are asked", Duration.ofMinutes(1), () -> {
                 String said = first.command("check", "--user", "zoe").said();
                 return said.contains("account of n2") && said.contains("account of n3");
             });

@@ -8,7 +8,7 @@ import java.util.function.IntSupplier;
 
 /// Waiting for what happens on other threads.
 final class Await {
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private Await() {}
 

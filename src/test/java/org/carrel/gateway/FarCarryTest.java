@@ -36,7 +36,7 @@ class FarCarryTest extends CarryTest {
                     askedAgain.countDown();
                     return gate.admit(accessRequest);
                 });
-                RawClient client = stage.client()) {
+                RawClient client = stage.client().patient()) {
             assertThat(client.exchange(post(stage, "Content-Length: 2\r\n", "ab"))
                             .body())
                     .startsWith("POST /p ");

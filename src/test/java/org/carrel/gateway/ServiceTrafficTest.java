@@ -154,7 +154,7 @@ class ServiceTrafficTest {
                 Stage stage = new Stage(Stage.settings(limits))
                         .withCopy(ONE, one.endpoint(), false)
                         .withCopy(TWO, two.endpoint(), false);
-                RawClient client = stage.client()) {
+                RawClient client = stage.client().patient()) {
             for (int i = 0; i < 2; i++)
                 assertThat(client.exchange(get(stage.portal(), "/service/site/", ADA))
                                 .body())

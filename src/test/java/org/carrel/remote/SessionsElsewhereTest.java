@@ -7,7 +7,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -258,30 +259,20 @@ class SessionsElsewhereTest {
 
     /// A program's first handshake takes long on a busy machine, and a gateway serves when it has heard the others.
     @Test
-    void a_door_that_is_slow_with_its_handshake_has_not_been_heard() throws Exception {
-        Session session = started();
-        InetSocketAddress at = door.address();
-        neighbours.close();
-        door.close();
-        Trust fresh = lab.node("fresh", Lab.BOTH);
-        Neighbours others;
-        try (ServerSocket slow = new ServerSocket()) {
-            slow.setReuseAddress(true);
-            slow.bind(at);
-            others = lab.keep(new Neighbours(
-                    fresh.node(),
-                    mine,
-                    lab.lookout(),
-                    () -> List.of(at),
-                    lab.keep(new PeerCalls(fresh)),
-                    InstantSource.system()));
-            try (Socket first = slow.accept()) {
-                first.getInputStream().readAllBytes();
+    void a_door_that_is_slow_with_its_handshake_is_tried_again_before_it_counts_as_asked() throws Exception {
+        try (ServerSocketChannel slow = ServerSocketChannel.open()) {
+            slow.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                    .configureBlocking(false);
+            List<InetSocketAddress> doors = List.of((InetSocketAddress) slow.getLocalAddress());
+            Neighbours asking = lab.keep(
+                    new Neighbours(owner.node(), mine, lab.lookout(), () -> doors, calls, InstantSource.system()));
+            asking.awaitAsked(System.nanoTime() + Duration.ofMinutes(1).toNanos());
+            try (SocketChannel first = slow.accept();
+                    SocketChannel second = slow.accept()) {
+                assertThat(first).isNotNull();
+                assertThat(second).isNotNull();
             }
         }
-        lab.keep(Door.open(at, DoorLimits.DEFAULT, owner, this::admit, agent, server));
-        others.awaitAsked(System.nanoTime() + Duration.ofMinutes(1).toNanos());
-        assertThat(others.holding(session.id())).isPresent();
     }
 
     private OtherNode member(NodeId id, OtherNode.State state) {

@@ -9,7 +9,7 @@ public final class Await {
     private Await() {}
 
     public static void until(String what, Callable<Boolean> condition) throws Exception {
-        until(what, Duration.ofSeconds(60), condition);
+        until(what, Duration.ofSeconds(20), condition);
     }
 
     public static void until(String what, Duration deadline, Callable<Boolean> condition) throws Exception {

@@ -38,7 +38,7 @@ public final class RawClient implements AutoCloseable {
         socket = new Socket();
         if (receiveBuffer > 0) socket.setReceiveBufferSize(receiveBuffer);
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout(30_000);
+        socket.setSoTimeout(10_000);
         socket.connect(address, 10_000);
         in = new BufferedInputStream(socket.getInputStream());
     }
@@ -48,13 +48,19 @@ public final class RawClient implements AutoCloseable {
         in = new BufferedInputStream(socket.getInputStream());
     }
 
+    /// For an answer that comes only after one of the gateway's own waits.
+    public RawClient patient() throws IOException {
+        socket.setSoTimeout(30_000);
+        return this;
+    }
+
     /// Trusts whatever certificate it is shown.
     /// @param protocols that it speaks
     public static RawClient encrypted(InetSocketAddress address, List<String> protocols) throws IOException {
         Socket plain = new Socket();
         try {
             plain.setTcpNoDelay(true);
-            plain.setSoTimeout(30_000);
+            plain.setSoTimeout(10_000);
             plain.connect(address, 10_000);
             SSLSocket socket = (SSLSocket)
                     Trusting.context().getSocketFactory().createSocket(plain, "localhost", address.getPort(), true);
