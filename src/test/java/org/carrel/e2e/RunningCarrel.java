@@ -334,7 +334,8 @@ final class RunningCarrel implements AutoCloseable {
         for (String record : List.of("record", "record.bak"))
             Await.until(
                     "the start of " + id + " is written down",
-                    () -> Files.readString(records.resolve(record)).contains("\"readyAt\""));
+                    () -> Files.readString(records.resolve(record), StandardCharsets.ISO_8859_1)
+                            .contains("\"readyAt\""));
     }
 
     private JsonNode ready(String user, HttpResponse<String> begun) throws Exception {
