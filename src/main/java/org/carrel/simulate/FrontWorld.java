@@ -102,7 +102,7 @@ final class FrontWorld {
 
     SimulatedCopy copy(SessionId id) {
         SimulatedCopy copy = byId.get(id);
-        if (copy == null) throw new Violation("lost", "somebody is led to " + id + ", which never was");
+        if (copy == null) throw new Violation("lost", "a client was routed to replica " + id + ", which never existed");
         return copy;
     }
 
@@ -190,9 +190,7 @@ final class FrontWorld {
                 if (isCalm && now - Math.max(copy.roomSince, front.waitsSince()) > UNUSED)
                     Invariants.fail(
                             "P16",
-                            "copy " + copy.number + " has had room since " + copy.roomSince / 1e6
-                                    + " s and clients of front " + front.number + " wait since "
-                                    + front.waitsSince() / 1e6 + " s");
+                            "replica " + copy.number + " has had a free seat since " + copy.roomSince / 1e6 + " s, but clients of front " + front.number + " have been waiting since " + front.waitsSince() / 1e6 + " s");
         if (left > 0 || now < CALM || fronts.stream().anyMatch(SimulatedFront::isBusy)) agenda.in(WATCH, this::watch);
         else end = now + CALM;
     }
@@ -203,7 +201,6 @@ final class FrontWorld {
             if (copy.alive && !copy.gate.isIdle())
                 Invariants.fail(
                         "rest",
-                        "copy " + copy.number + " has " + copy.gate.connections()
-                                + " connections or word of somebody at the end");
+                        "replica " + copy.number + " is not idle at the end of the run: it has " + copy.gate.connections() + " connections, or a front is still waiting for it");
     }
 }

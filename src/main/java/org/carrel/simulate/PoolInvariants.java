@@ -47,10 +47,10 @@ final class PoolInvariants {
 
     void launched() {
         long there = world.cloud.machines.stream().filter(CloudMachine::isThere).count();
-        if (there > world.greatest()) fail("P6", there + " machines, and the pool has " + world.greatest() + " slots");
+        if (there > world.greatest()) fail("P6", there + " machines exist, but the pool has only " + world.greatest() + " slots");
         Optional<Long> ceiling = world.rules().cost().ceiling();
         if (ceiling.filter(most -> spent() > most).isPresent())
-            fail("ceiling", "a machine is launched when " + spent() + " of " + ceiling + " are spent");
+            fail("ceiling", "a machine was launched although the cost so far (" + spent() + ") exceeds the monthly ceiling (" + ceiling + ")");
     }
 
     /// in millionths, whatever the ledger says
@@ -67,7 +67,7 @@ final class PoolInvariants {
 
     void given(UserId user, SlotToken token) {
         UserId before = given.putIfAbsent(token, user);
-        if (before != null && !before.equals(user)) fail("given", token + " is given to " + before + " and to " + user);
+        if (before != null && !before.equals(user)) fail("given", token + " was assigned to two users: " + before + " and " + user);
     }
 
     void ending(CloudMachine machine) {
@@ -79,7 +79,7 @@ final class PoolInvariants {
                         .compareTo(machine.use().sinceInput())
                 <= 0;
         if (!machine.works() || isIdle) return;
-        world.users.at(machine).ifPresent(user -> fail("P9", machine.token + " is ended while " + user + " uses it"));
+        world.users.at(machine).ifPresent(user -> fail("P9", machine.token + " was shut down while " + user + " was using it"));
     }
 
     void decided(SimulatedManager manager, PoolEvent event, PoolState before, PoolState.Step step) {
@@ -87,7 +87,7 @@ final class PoolInvariants {
         PoolState next = step.next();
         int least = manager.rules().minFree();
         if (next.plan().coming() + next.plan().free() > 0 && next.plan().warm() < least)
-            fail("P17", "manager " + manager.number + " wants " + next.plan().sentence());
+            fail("P17", "manager " + manager.number + " planned fewer warm machines than the minimum: " + next.plan().sentence());
         if (event instanceof PoolEvent.Retire) return; // an administrator may
         boolean letsGo = step.effects().stream()
                 .anyMatch(effect -> effect instanceof PoolEffect.Tell(var token, var _, var order)
@@ -102,7 +102,7 @@ final class PoolInvariants {
         if (letsGo && free < next.plan().warm())
             fail(
                     "P17",
-                    "manager " + manager.number + " lets a machine go and has " + free + " left: "
+                    "manager " + manager.number + " released a machine, which leaves fewer free machines (" + free + ") than planned: "
                             + next.plan().sentence());
     }
 
@@ -113,7 +113,7 @@ final class PoolInvariants {
         since.keySet().retainAll(wrong.keySet());
         wrong.forEach((rule, what) -> {
             long begun = since.computeIfAbsent(rule, _ -> world.agenda.now());
-            if (world.agenda.now() - begun > PATIENCE) fail(rule, what + ", since " + begun / 1_000_000 + " s");
+            if (world.agenda.now() - begun > PATIENCE) fail(rule, what + " (since " + begun / 1_000_000 + " s)");
         });
     }
 
@@ -131,7 +131,7 @@ final class PoolInvariants {
             useless(machine).ifPresent(why -> wrong.put("leak", why));
         }
         int least = world.rules().minFree();
-        if (free > least) wrong.put("leak", free + " are free, and " + least + " would do");
+        if (free > least) wrong.put("leak", free + " machines are free, but only " + least + " are needed");
         // a stopped one takes a slot and can be had
         boolean isFull = there >= world.rules().max();
         boolean isHindered = world.managers
@@ -142,19 +142,19 @@ final class PoolInvariants {
                 .filter(why -> why.contains("never got ready") || why.contains("this month has cost"))
                 .isPresent();
         if (isFull || isHindered) return wrong;
-        if (old > 0) wrong.put("image", old + " are free and have an old image");
-        if (free < least) wrong.put("P10", free + " are free, and " + least + " are always to be");
+        if (old > 0) wrong.put("image", old + " free machines still have an outdated image");
+        if (free < least) wrong.put("P10", free + " machines are free, but the minimum is " + least);
         for (PoolUsers.Person person : world.users.people.values())
-            if (person.waits()) wrong.put("rest", person.id + " still waits");
+            if (person.waits()) wrong.put("rest", person.id + " is still waiting for a machine");
         return wrong;
     }
 
     private Optional<String> useless(CloudMachine machine) {
-        if (machine.hangs()) return Optional.of(machine.token + " runs and nothing in it answers");
+        if (machine.hangs()) return Optional.of(machine.token + " is running but not responding");
         if (machine.whose() instanceof Ownership.Held(var user)
                 && world.users.at(machine).isEmpty()
                 && machine.use().sinceInput().compareTo(Duration.ofMinutes(6)) > 0)
-            return Optional.of(machine.token + " is kept for " + user + ", who is gone");
+            return Optional.of(machine.token + " is still reserved for " + user + ", who has left");
         return Optional.empty();
     }
 
@@ -170,7 +170,7 @@ final class PoolInvariants {
                                                 .abs()
                                                 .compareTo(Duration.ofSeconds(1))
                                         <= 0)
-                        .isEmpty()) fail("P14", "the ledger has " + entered + " for " + run);
+                        .isEmpty()) fail("P14", "the usage ledger has the wrong entry " + entered + " for " + run);
             }
     }
 }

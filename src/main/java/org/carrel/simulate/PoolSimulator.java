@@ -37,7 +37,7 @@ public final class PoolSimulator {
             System.out.println("pool seed " + seed + ": " + broken.get());
             System.exit(1);
         }
-        System.out.println(seeds + " pools, nothing broken");
+        System.out.println(seeds + " pools simulated, no violations found");
     }
 
     /// What the scenario of this seed breaks.
@@ -83,7 +83,7 @@ public final class PoolSimulator {
             PoolWorld again = new PoolWorld(scenario);
             violation = run(again);
             if (violation.isEmpty() && again.fingerprint() != world.fingerprint())
-                violation = Optional.of(new Violation("P11", "the same inputs took another course"));
+                violation = Optional.of(new Violation("P11", "two runs with the same inputs behaved differently"));
         }
         return new Sum(1, world.events(), world.agenda.now(), violation.map(broken -> finding(scenario, broken)));
     }

@@ -22,7 +22,7 @@ public final class Simulate {
             System.out.println("seed " + seed + ": " + broken.get());
             System.exit(1);
         }
-        System.out.println(seeds + " clusters, nothing broken");
+        System.out.println(seeds + " clusters simulated, no violations found");
     }
 
     /// Says how far it is after every so many simulated hours, and at the end what came out.
@@ -41,8 +41,7 @@ public final class Simulate {
         double seconds = (System.nanoTime() - began) / 1e9;
         out.printf(
                 Locale.ROOT,
-                "%d clusters (seeds %d to %d), %.1f simulated hours, %d steps in %.1f s (%.0f times as fast as time), "
-                        + "violations: %d%n",
+                "%d clusters (seeds %d to %d), %.1f simulated hours, %d steps in" + " %.1f s (%.0f times faster than real time), violations: %d%n",
                 report.scenarios(),
                 first,
                 first + report.scenarios() - 1,

@@ -88,7 +88,7 @@ final class SimulatedAgent {
         keyLock = KeyLock.of(host.name, epoch);
         NodeState.Step step = NodeState.adopting(host.rules(), epoch, adopted(), now());
         state = step.next();
-        world.note("agent starts", host.name, epoch, "");
+        world.note("agent started", host.name, epoch, "");
         world.invariants.adopted(this);
         step.effects().forEach(this::carryOut);
         life.in(TICK, this::tick);
@@ -98,7 +98,7 @@ final class SimulatedAgent {
     void kill() {
         if (!life.isUp()) return;
         life.kill();
-        world.note("agent dies", host.name, host.epoch, "");
+        world.note("agent crashed", host.name, host.epoch, "");
     }
 
     /// The machine loses its power.
@@ -120,7 +120,7 @@ final class SimulatedAgent {
                     keyLock = step.next();
                     answer.accept(new PlacementReply.OfKeyLock(step.answer()));
                 }
-                case PlacementCall.ForQuota other -> throw new IllegalStateException("no placement asks it: " + other);
+                case PlacementCall.ForQuota other -> throw new IllegalStateException("unexpected quota call during a placement: " + other);
                 case PlacementCall.Look(var ask, var selection) -> answer.accept(new PlacementReply.OfAgent(look(ask)));
                 case PlacementCall.Reserve reserve -> answer.accept(new PlacementReply.OfAgent(reserve(reserve)));
                 case PlacementCall.Withdraw(var withdraw) -> answer.accept(new PlacementReply.OfAgent(on(withdraw)));
@@ -149,7 +149,7 @@ final class SimulatedAgent {
                         session.key().equals(reserve.key()) && session.state().isLive())
                 .findFirst()
                 .<NodeAnswer>map(NodeAnswer.Existing::new)
-                .orElseGet(() -> new NodeAnswer.Impossible("there is no app " + app + " here"));
+                .orElseGet(() -> new NodeAnswer.Impossible("the app " + app + " does not exist on this node"));
     }
 
     private NodeAnswer on(NodeEvent event) {
@@ -220,7 +220,7 @@ final class SimulatedAgent {
         Host.Note note = new Host.Note(session, startTimeout, false, false, Optional.empty(), Optional.empty());
         life.in(intent, () -> host.journal.put(session.id(), note));
         if (!world.scenario.setup().lasting() && world.lot(session, 6, 30) == 0) {
-            life.in(spawn, () -> on(new NodeEvent.NotLaunched(session.id(), new End.Failed("no luck", List.of()))));
+            life.in(spawn, () -> on(new NodeEvent.NotLaunched(session.id(), new End.Failed("simulated start failure", List.of()))));
             return;
         }
         life.in(spawn, () -> world.programs.start(host, session));
@@ -308,7 +308,7 @@ final class SimulatedAgent {
     }
 
     private static End lost() {
-        return new End.Lost("it was gone");
+        return new End.Lost("the process no longer exists");
     }
 
     private static Workload workload(SessionId id) {

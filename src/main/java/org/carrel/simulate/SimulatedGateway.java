@@ -71,7 +71,7 @@ final class SimulatedGateway {
         clockAtStart = host.wall(started);
         heard.clear();
         told.clear();
-        world.note("gateway starts", host.name, number, "");
+        world.note("gateway started", host.name, number, "");
         // the membership knows who is a member before it knows anything of them
         for (Host member : world.hosts)
             if (member.present) heard.put(member.number, new Heard(Optional.empty(), now(), now().minus(SUSPECT)));
@@ -85,7 +85,7 @@ final class SimulatedGateway {
     void kill() {
         if (!life.isUp()) return;
         life.kill();
-        world.note("gateway dies", host.name, number, "");
+        world.note("gateway crashed", host.name, number, "");
         List<Click> lost = new ArrayList<>(clicks.values());
         clicks.clear();
         lost.forEach(world.users::lost);

@@ -33,8 +33,7 @@ public final class Simulator {
     public record Finding(long seed, String violation, int inputs, List<String> fewest, List<String> trace) {
         @Override
         public String toString() {
-            return "seed " + seed + ": " + violation + "\n" + fewest.size() + " of " + inputs
-                    + " inputs are enough:\n  " + String.join("\n  ", fewest) + "\nthe end of it:\n  "
+            return "seed " + seed + ": " + violation + "\n" + fewest.size() + " of " + inputs + " inputs are enough to reproduce the violation:\n  " + String.join("\n  ", fewest) + "\nlast lines of the trace:\n  "
                     + String.join("\n  ", trace);
         }
     }
@@ -95,7 +94,7 @@ public final class Simulator {
             FrontWorld again = fronts(seed, Optional.empty());
             violation = run(again);
             if (again.fingerprint() != world.fingerprint())
-                violation = Optional.of(new Violation("P11", "the same clients took another course"));
+                violation = Optional.of(new Violation("P11", "two runs with the same clients behaved differently"));
         }
         return violation.map(broken -> {
             List<String> trace = new ArrayList<>();
@@ -135,7 +134,7 @@ public final class Simulator {
         World again = new World(scenario);
         Optional<Violation> violation = run(again);
         if (violation.isPresent() || again.fingerprint() == before.fingerprint()) return violation;
-        return Optional.of(new Violation("P11", "the same inputs took another course"));
+        return Optional.of(new Violation("P11", "two runs with the same inputs behaved differently"));
     }
 
     private static Finding finding(Scenario scenario, Violation violation) {
