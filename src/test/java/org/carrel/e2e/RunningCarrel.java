@@ -86,15 +86,32 @@ final class RunningCarrel implements AutoCloseable {
     }
 
     static RunningCarrel demoAt(int port, String... more) throws Exception {
+        RunningCarrel carrel = preparedDemo(port, more);
+        carrel.words.add("--verbose");
+        carrel.startAgain();
+        return carrel;
+    }
+
+    /// Without `--verbose`: the log goes to files, and the output is what a newcomer sees.
+    /// @param more words after `demo`
+    static RunningCarrel quietDemo(String... more) throws Exception {
+        return quietDemoAt(FreePort.next(), more);
+    }
+
+    static RunningCarrel quietDemoAt(int port, String... more) throws Exception {
+        RunningCarrel carrel = preparedDemo(port, more);
+        carrel.startAgain();
+        return carrel;
+    }
+
+    private static RunningCarrel preparedDemo(int port, String... more) throws Exception {
         Path directory = newDirectory();
         List<String> words = new ArrayList<>(List.of("demo", "--port", Integer.toString(port), "--password", PASSWORD));
         words.addAll(List.of("--state", directory.toString(), "--no-install"));
         words.addAll(List.of(more));
         if (!words.contains("--nodes")) words.addAll(List.of("--nodes", "1"));
         if (!words.contains("--rserve-port")) words.addAll(List.of("--rserve-port", "0"));
-        RunningCarrel carrel = new RunningCarrel(directory, port, true, words);
-        carrel.startAgain();
-        return carrel;
+        return new RunningCarrel(directory, port, true, words);
     }
 
     /// With the users ada, ben and admin, and an empty `apps` directory.
