@@ -185,7 +185,8 @@ final class CloudMachine {
     Optional<Ownership> told(long epoch, MachineOrder machineOrder) {
         OwnershipRecord.Step step = book.on(epoch, machineOrder, use());
         if (step.told().isPresent() && epoch < highest)
-            throw new Violation("P13", token + token + " accepted an order of epoch " + epoch + " after an order of epoch " + highest + highest);
+            throw new Violation(
+                    "P13", token + " accepted an order of epoch " + epoch + " after an order of epoch " + highest);
         highest = Math.max(highest, epoch);
         if (step.next().whose() instanceof Ownership.Retired && works()) cloud.world.invariants.ending(this);
         boolean isNew = !(book.whose() instanceof Ownership.Held) && step.next().whose() instanceof Ownership.Held;
