@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>org.carrel</groupId>
   <artifactId>carrel</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.2.0</version>
   <name>Carrel</name>
   <description>Turns ordinary machines into a library of desks for people who work with R and Python.</description>
   <licenses>
@@ -262,6 +262,26 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId><version>3.2.0</version>
         <executions>
+          <!-- The version and commit, for org.carrel.api.ProgramVersion. Without Git or .git the commit is empty. Naming the
+               Git directory keeps a source archive from getting the commit of a repository that it was unpacked in. -->
+          <execution>
+            <id>version</id><phase>generate-resources</phase><goals><goal>run</goal></goals>
+            <configuration>
+              <target xmlns:unless="ant:unless">
+                <exec executable="git" outputproperty="carrel.commit" errorproperty="git.error" resultproperty="git.status" failifexecutionfails="false">
+                  <arg value="--git-dir=${project.basedir}/.git"/>
+                  <arg line="rev-parse --verify HEAD"/>
+                </exec>
+                <property name="carrel.commit" value=""/>
+                <property name="version.file" value="${project.build.outputDirectory}/carrel-version.properties"/>
+                <property name="version.text" value="version=${project.version}${line.separator}commit=${carrel.commit}${line.separator}"/>
+                <condition property="version.unchanged">
+                  <resourcecontains resource="${version.file}" substring="${version.text}"/>
+                </condition>
+                <echo unless:set="version.unchanged" file="${version.file}" message="${version.text}"/>
+              </target>
+            </configuration>
+          </execution>
           <execution>
             <id>unsigned</id><phase>process-classes</phase><goals><goal>run</goal></goals>
             <configuration>

@@ -74,4 +74,8 @@ equal 'a snapshot says when it was made' 0.8~20261223075105 "$snapshot"
 equal 'it comes before its release, and after the last one' yes \
     "$(dpkg --compare-versions "$snapshot" lt 0.8 && dpkg --compare-versions "$snapshot" gt 0.7 && echo yes)"
 
+make "$(sed -n 's:^  <version>\(.*\)</version>.*:\1:p' "$project/pom.xml")"
+equal 'the current version upgrades any snapshot of 0.1.0' yes \
+    "$(dpkg --compare-versions "$(dpkg-deb -f "$box/made/"*.deb Version)" gt 0.1.0~99991231235959 && echo yes)"
+
 echo "package: $tests tests, 0 failed"

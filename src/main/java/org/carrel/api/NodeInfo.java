@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param committedGpus that are promised to sessions; this and the next are absent where it has none
 /// @param warmSessions that nobody has claimed; they give way to users, so neither `sessions` nor what is committed
 ///                counts them and what they hold, which follows
+/// @param commit that its version was built from, abbreviated; absent if the node does not report it
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NodeInfo(
         String name,
@@ -54,4 +55,5 @@ public record NodeInfo(
         @Nullable Integer capacityGpus,
         int warmSessions,
         long warmMemoryBytes,
-        int warmCpuMillis) {}
+        int warmCpuMillis,
+        @Nullable String commit) {}

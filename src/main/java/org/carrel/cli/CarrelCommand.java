@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.carrel.api.ProgramVersion;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -136,8 +137,7 @@ public final class CarrelCommand implements Runnable {
     static final class Version implements IVersionProvider {
         @Override
         public String[] getVersion() {
-            String version = CarrelCommand.class.getPackage().getImplementationVersion();
-            return new String[] {"carrel " + (version == null ? "(built here)" : version)};
+            return new String[] {"carrel " + ProgramVersion.current()};
         }
     }
 }

@@ -10,6 +10,7 @@ import org.carrel.api.ApiClient;
 import org.carrel.api.ApiWords;
 import org.carrel.api.Json;
 import org.carrel.api.NodeInfo;
+import org.carrel.api.ProgramVersion;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -117,7 +118,7 @@ final class NodesCommand implements Callable<Integer> {
                 String.format(Locale.ROOT, "%.0f %%", node.cpuPercent()),
                 Formatting.bytes(node.memoryUsedBytes()) + "/" + Formatting.bytes(node.memoryTotalBytes()),
                 String.format(Locale.ROOT, "%.2f", node.load1()),
-                node.version().isEmpty() ? "-" : node.version());
+                node.version().isEmpty() ? "-" : new ProgramVersion(node.version(), node.commit()).toString());
     }
 
     private static Optional<String> phi(NodeInfo node) {

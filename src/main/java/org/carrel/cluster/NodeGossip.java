@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.api.Json;
+import org.carrel.api.ProgramVersion;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeId;
@@ -80,7 +81,8 @@ final class NodeGossip {
             Map<String, String> metadata,
             List<String> apps,
             List<String> roles,
-            @Nullable Integer gpus) {}
+            @Nullable Integer gpus,
+            @Nullable String commit) {}
 
     /// @param beat of when it was measured: rises, so that silence shows
     record Load(
@@ -160,9 +162,10 @@ final class NodeGossip {
     }
 
     private static About about(NodeFacts facts, More more) {
+        ProgramVersion version = ProgramVersion.parse(facts.version());
         return new About(
                 facts.name().value(),
-                facts.version(),
+                version.number(),
                 facts.since(),
                 facts.capacity().total().cpuMillis(),
                 facts.capacity().total().memoryBytes(),
@@ -174,7 +177,8 @@ final class NodeGossip {
                 facts.metadata().entries(),
                 more.apps().stream().map(AppId::value).sorted().toList(),
                 more.roles().stream().sorted().toList(),
-                facts.capacity().total().gpus());
+                facts.capacity().total().gpus(),
+                version.commit());
     }
 
     /// An older node says nothing of them.
@@ -263,7 +267,7 @@ final class NodeGossip {
     private static Hint hint(About about, Load load, Live live, Beside beside, NodeName name, Instant heard) {
         NodeFacts facts = new NodeFacts(
                 name,
-                about.version(),
+                new ProgramVersion(about.version(), about.commit()).toString(),
                 about.since(),
                 new Capacity(
                         new Resources(about.cpuMillis(), about.memoryBytes(), orNone(about.gpus())),

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.carrel.api.ProgramVersion;
 import org.carrel.config.Configuration;
 import org.carrel.config.Configuration.Loaded;
 import org.carrel.config.DefaultPaths;
@@ -21,7 +22,6 @@ import org.carrel.gateway.restart.Predecessor;
 import org.carrel.server.KindRegistry;
 import org.carrel.server.Privileges;
 import org.carrel.server.Program;
-import org.carrel.server.Server;
 import org.carrel.server.StartException;
 import org.carrel.server.TakeOver;
 import org.jspecify.annotations.Nullable;
@@ -108,7 +108,7 @@ public final class UpgradeCommand implements Callable<Integer> {
             throw new StartException("Carrel " + running.pid() + " was started by uid " + running.uid()
                     + "; upgrade it as that user, not as uid " + uid);
         TakeOver.say("Carrel " + running.pid() + " runs, version " + running.version() + "; starting version "
-                + Server.version());
+                + ProgramVersion.current());
         Process started = start(running);
         Deque<String> last = new ArrayDeque<>();
         try (BufferedReader lines = started.inputReader(StandardCharsets.UTF_8)) {

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.carrel.api.NodeInfo;
+import org.carrel.api.ProgramVersion;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeName;
@@ -105,9 +106,10 @@ public final class NodeMapper {
         Optional<OtherNode> seen = Optional.ofNullable(other);
         Optional<OtherNode.Phi> phi = seen.flatMap(OtherNode::phi);
         boolean hasGpus = facts.capacity().total().gpus() > 0;
+        ProgramVersion version = ProgramVersion.parse(facts.version());
         return new NodeInfo(
                 facts.name().value(),
-                facts.version(),
+                version.number(),
                 state,
                 facts.since(),
                 facts.sessions(),
@@ -136,7 +138,8 @@ public final class NodeMapper {
                 hasGpus ? (Integer) facts.capacity().total().gpus() : null,
                 warm.sessions(),
                 warm.held().memoryBytes(),
-                warm.held().cpuMillis());
+                warm.held().cpuMillis(),
+                version.commit());
     }
 
     private static NodeFacts nothing(NodeName name) {

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.carrel.age.Lock;
+import org.carrel.api.ProgramVersion;
 import org.carrel.backup.BackupCalendar;
 import org.carrel.backup.BackupTimes;
 import org.carrel.backup.ClusterBackup;
@@ -109,7 +110,7 @@ final class BackupSide implements NodeBackup.Source, AutoCloseable {
             for (Owner owner : homes.get().present())
                 if (isKept(owner) && parts.size() < BackupDesk.PARTS_MOST) parts.add(HOMES + owner.value() + TAR);
         return new Content(
-                Server.version(),
+                ProgramVersion.current().number(),
                 file.toString(),
                 settings.stateDirectory().toString(),
                 settings.sharedHomes().isPresent(),

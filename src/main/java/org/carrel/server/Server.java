@@ -19,6 +19,7 @@ import org.carrel.agent.AppSources;
 import org.carrel.agent.ChildKeeper;
 import org.carrel.agent.EndedLogs;
 import org.carrel.agent.SteadyClock;
+import org.carrel.api.ProgramVersion;
 import org.carrel.auth.Auth;
 import org.carrel.auth.OidcProviders;
 import org.carrel.auth.PasswordProvider;
@@ -472,7 +473,7 @@ public final class Server implements AutoCloseable {
                         time),
                 publishing,
                 new PortalAddress(settingsMapping.scheme(), settingsMapping.portalHost() + ":" + first.port()),
-                version()));
+                ProgramVersion.current().number()));
     }
 
     private PortalPages pages(Api api) {
@@ -599,11 +600,6 @@ public final class Server implements AutoCloseable {
     /// as a browser on this machine would write it
     public String portalAddress() {
         return settingsMapping.scheme() + "://" + settingsMapping.portalHost() + ":" + port() + "/";
-    }
-
-    public static String version() {
-        String version = Server.class.getPackage().getImplementationVersion();
-        return version == null ? "development" : version;
     }
 
     private Optional<ListenerCertificate> openCertificate() throws IOException {

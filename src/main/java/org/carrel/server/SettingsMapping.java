@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.carrel.agent.AgentSettings;
 import org.carrel.agent.EndedLogs;
+import org.carrel.api.ProgramVersion;
 import org.carrel.config.Settings;
 import org.carrel.domain.route.Addresses;
 import org.carrel.gateway.GatewaySettings;
@@ -25,7 +26,7 @@ record SettingsMapping(Settings settings) {
     AgentSettings agent(Launcher launcher) {
         AgentSettings usual = AgentSettings.of(
                 settings.node().name(),
-                Server.version(),
+                ProgramVersion.current().toString(),
                 Launchers.agentDirectory(settings),
                 settings.runDirectory(),
                 settings.node().capacity(),

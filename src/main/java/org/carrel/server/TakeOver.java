@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.carrel.api.ProgramVersion;
 import org.carrel.config.Settings;
 import org.carrel.gateway.restart.HandedConnection;
 import org.carrel.gateway.restart.Listening;
@@ -49,7 +50,8 @@ public final class TakeOver {
         /// To be called before root is given up.
         public TakeOver ask(Settings settings) throws IOException, StartException {
             if (!takeOver) return OF_NOBODY;
-            Optional<Predecessor> there = Predecessor.ask(controlSocket(settings), Server.version());
+            Optional<Predecessor> there = Predecessor.ask(
+                    controlSocket(settings), ProgramVersion.current().toString());
             if (there.isEmpty()) {
                 say("nobody runs with " + settings.stateDirectory() + "; starting");
                 return OF_NOBODY;
@@ -71,7 +73,7 @@ public final class TakeOver {
             return new Me(
                     ProcessHandle.current().pid(),
                     Privileges.isRoot() ? 0 : Privileges.uid(),
-                    Server.version(),
+                    ProgramVersion.current().toString(),
                     words(
                             spec == null
                                     ? List.of()

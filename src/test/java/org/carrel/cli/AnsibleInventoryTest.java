@@ -114,6 +114,7 @@ class AnsibleInventoryTest {
                 null,
                 0,
                 0,
-                0);
+                0,
+                null);
     }
 }

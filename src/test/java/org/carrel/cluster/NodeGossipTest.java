@@ -35,7 +35,7 @@ class NodeGossipTest {
     private static final NodeName N2 = new NodeName("n2");
     private static final NodeFacts FACTS = new NodeFacts(
             N2,
-            "0.1.0",
+            "0.2.0 (1a2b3c4d)",
             NOW,
             new Capacity(new Resources(4000, 8L << 30), 40, 2),
             new Resources(500, 1L << 30),
@@ -75,6 +75,17 @@ class NodeGossipTest {
                         MORE.roles(),
                         MORE.homes(),
                         NOW));
+    }
+
+    @Test
+    void the_commit_is_a_field_of_its_own_that_older_nodes_leave_out() {
+        Map<String, String> entries = new NodeGossip().entries(view(FACTS), MORE, Map.of(), 1);
+        String about = entries.get(NodeGossip.ABOUT);
+        String commit = ",\"commit\":\"1a2b3c4d\"";
+        assertThat(about).contains("\"version\":\"0.2.0\"", commit);
+        entries.put(NodeGossip.ABOUT, about.replace(commit, ""));
+        Hint older = new NodeGossip().read(entries, N2, NOW).orElseThrow();
+        assertThat(older.facts().version()).isEqualTo("0.2.0");
     }
 
     @Test

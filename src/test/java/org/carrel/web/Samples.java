@@ -350,7 +350,8 @@ final class Samples {
                 null,
                 7,
                 7L << 30,
-                3500));
+                3500,
+                null));
     }
 
     volatile List<PoolInfo> pools = List.of(
