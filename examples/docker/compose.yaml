@@ -1,8 +1,8 @@
-# R for other containers, at carrel:6311, on as many nodes as you like:
+# Provides Rserve to other containers at carrel:6311, on any number of nodes:
 #   docker compose -f examples/docker/compose.yaml up --build --detach --scale carrel=3
-# The guide: docs/guide/docker.md
+# See docs/guide/docker.md.
 services:
-  # Once: the key that makes the containers one cluster. It ends when there is one.
+  # Creates the cluster key if it does not exist yet, then exits.
   key:
     image: carrel
     build: {context: ../.., dockerfile: examples/docker/Dockerfile}
@@ -15,10 +15,10 @@ services:
     depends_on: {key: {condition: service_completed_successfully}}
     restart: unless-stopped
     stop_grace_period: 1m
-    # of each container: what it gives to its sessions follows from them
+    # Limits for each container. Carrel derives the capacity for sessions from them.
     mem_limit: 2g
     cpus: 2
-    # what it takes to run sessions as users of their own; Carrel itself gives up root
+    # These capabilities are needed to run sessions as separate users. Carrel itself drops root privileges.
     cap_drop: [ALL]
     cap_add: [CHOWN, DAC_OVERRIDE, FOWNER, FSETID, KILL, SETGID, SETUID, SYS_NICE]
     security_opt: ["no-new-privileges:true"]
@@ -27,7 +27,7 @@ services:
       CARREL_APPS_ENGINE_KIND: rserve
       CARREL_APPS_ENGINE_PER_NODE: 1
       CARREL_APPS_ENGINE_PORT: 6311
-      # whoever reaches it can run any command in it: the containers of this network, and nobody else
+      # Anyone who can connect to Rserve can run any command, so allow only the containers in this network.
       CARREL_APPS_ENGINE_ALLOW: ${SUBNET:-172.31.63.0/24}
       CARREL_APPS_ENGINE_MEMORY: 1G
     volumes: ["keys:/keys:ro"]
@@ -35,7 +35,7 @@ services:
 volumes:
   keys:
 
-# Containers of other projects join by: networks: {default: {name: carrel, external: true}}
+# To join this network from another Compose project, use networks: {default: {name: carrel, external: true}}
 networks:
   default:
     name: carrel

@@ -1,7 +1,7 @@
-# R, Shiny and Rserve from Debian, for apps of the kind shiny. What ./build makes without a registry.
+# An image with Debian's R, Shiny and Rserve, for apps with kind: shiny. ./build creates the same image without a registry.
 #   docker build -t r-shiny:1 images/r-shiny
 FROM debian:bookworm-slim
-# more packages of R: --build-arg PACKAGES="r-cran-dplyr r-cran-ggplot2"
+# To add R packages: --build-arg PACKAGES="r-cran-dplyr r-cran-ggplot2"
 ARG PACKAGES=""
 RUN apt-get update && \
     DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
@@ -9,5 +9,5 @@ RUN apt-get update && \
     rm -rf /var/lib/apt/lists/*
 ENV LANG=C.UTF-8
 EXPOSE 3838
-# For an app that is in an image of its own: FROM r-shiny:1, COPY . /app
+# To put an app in its own image, write a Dockerfile with "FROM r-shiny:1" and "COPY . /app".
 CMD ["R", "--no-echo", "--no-restore", "-e", "shiny::runApp(\"/app\", port = 3838, host = \"0.0.0.0\")"]
