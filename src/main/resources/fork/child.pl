@@ -6,15 +6,15 @@ my $patience = 10;
 pipe(my $output, my $its_output) or die "pipe: $!"; pipe(my $said, my $say) or die "pipe: $!";
 fcntl($output, F_SETFL, O_NONBLOCK);
 sub carry { while (sysread($output, my $data, 65536)) { syswrite(STDOUT, $data) } }
-sub ordinary { carry(); print STDERR "carrel: not forked, because $_[0]; this session starts the ordinary way\n";
+sub ordinary { carry(); print STDERR "carrel: this session was not forked because $_[0]; starting a new R process instead\n";
   exec {$ordinary[0]} @ordinary; exit 127 }
-sysopen(my $parent, $requests, O_WRONLY | O_NONBLOCK) or ordinary("its parent is gone");
-syswrite($parent, join(' ', $$, fileno($its_output), fileno($say)) . "\n") or ordinary("its parent takes no more");
+sysopen(my $parent, $requests, O_WRONLY | O_NONBLOCK) or ordinary("the parent process is no longer running");
+syswrite($parent, join(' ', $$, fileno($its_output), fileno($say)) . "\n") or ordinary("the parent process is not accepting requests");
 close $parent;
 my $wait = ''; vec($wait, fileno($said), 1) = 1;
-select($wait, undef, undef, $patience) > 0 or ordinary("its parent did not answer in $patience s");
+select($wait, undef, undef, $patience) > 0 or ordinary("the parent process did not respond within $patience s");
 sysread($said, my $answer, 100);
-my ($pid) = $answer =~ /^pid (\d+)/ or ordinary("its parent could not");
+my ($pid) = $answer =~ /^pid (\d+)/ or ordinary("the parent process could not fork");
 $SIG{INT} = $SIG{TERM} = $SIG{HUP} = $SIG{QUIT} = 'IGNORE'; # they are for R, which gets them too
 my $status = 137; # killed: it said nothing
 my $end = syscall(434, $pid + 0, 0); # pidfd_open: can be read when the process has ended

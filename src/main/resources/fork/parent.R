@@ -37,7 +37,7 @@ parent <- function(directory, requests, ready) {
   repeat {
     words <- strsplit(readLines(asked, 1L), " ", fixed = TRUE)
     if (length(words) == 0) next # a child's end interrupts the reading
-    forked <- tryCatch(parallel:::mcfork(estranged = TRUE), error = function(e) message("can't fork: ", conditionMessage(e)))
+    forked <- tryCatch(parallel:::mcfork(estranged = TRUE), error = function(e) message("could not fork: ", conditionMessage(e)))
     if (is.null(forked)) try(tell(words[[1]], "no"), silent = TRUE)
     if (inherits(forked, "masterProcess")) {
       close(asked)
@@ -112,9 +112,9 @@ more <- function(before, now) {
   kind <- ifelse(startsWith(files, "socket:"), "a connection", ifelse(startsWith(files, "/"), files, sub(":.*", "", files)))
   threads <- now$threads - before$threads
   c(
-    if (length(files) > 0) paste("it keeps open what it opened while it was loaded:",
+    if (length(files) > 0) paste("the app left files or connections open after loading:",
       paste(utils::head(unique(kind), MOST_NAMED), collapse = ", ")),
-    if (threads > 0) paste("it has started", threads, if (threads == 1) "thread" else "threads", "while it was loaded")
+    if (threads > 0) paste("the app started", threads, if (threads == 1) "thread" else "threads", "while loading")
   )
 }
 
@@ -180,7 +180,7 @@ mark <- function(session) {
   writeBin(charToRaw(session), memory)
   close(memory)
   now <- readBin("/proc/self/environ", "raw", MOST_ENVIRON)
-  if (length(grepRaw(paste0("CARREL_SESSION=", session), now, fixed = TRUE)) == 0) stop("its marker can't be set")
+  if (length(grepRaw(paste0("CARREL_SESSION=", session), now, fixed = TRUE)) == 0) stop("could not set CARREL_SESSION in the forked process")
 }
 
 # Pipes by which packages wake their own process (later has two) would wake its siblings. New files get the lowest free
@@ -195,7 +195,7 @@ own_pipes <- function(calls) {
   free <- setdiff(seq_len(max(unlist(pairs))), numbers)
   for (number in free) open_file("/dev/null", calls)
   parallel:::closeFD(unlist(pairs))
-  for (pair in pairs) if (!identical(.C(calls$pipe, integer(2))[[1]], pair)) stop("its pipes can't be replaced")
+  for (pair in pairs) if (!identical(.C(calls$pipe, integer(2))[[1]], pair)) stop("could not replace the pipes of the forked process")
   if (length(free) > 0) parallel:::closeFD(free)
 }
 
@@ -206,5 +206,5 @@ open_file <- function(path, calls) .C(calls$creat, c(charToRaw(path), as.raw(0))
 speak <- function(path, calls) {
   parallel:::closeFD(1:2)
   for (number in 1:2) open_file(path, calls)
-  if (!identical(unname(held()$files[c("1", "2")]), rep(Sys.readlink(path), 2))) stop("its output leads nowhere")
+  if (!identical(unname(held()$files[c("1", "2")]), rep(Sys.readlink(path), 2))) stop("could not redirect the output of the forked process")
 }

@@ -51,7 +51,7 @@
     try {
       binding.receiveMessage(element, { value: isSpan ? { start: value[0], end: value[1] } : value });
     } catch (error) {
-      console.warn(`carrel: the input ${id} stays as its app has it`, error);
+      console.warn(`carrel: could not restore the value of the input ${id}`, error);
     }
   }
 

@@ -38,7 +38,7 @@ told <- function(links, at, bytes) {
   if (page$role == "view" || !links$shared) return(invisible())
   inputs <- tryCatch(rawToChar(bytes[-1]), error = function(e) "")
   if (length(bytes) > MIRROR_MOST || !startsWith(inputs, "{") || !endsWith(inputs, "}"))
-    return(refuse(links, at, "that tells no inputs"))
+    return(refuse(links, at, "invalid input values"))
   Encoding(inputs) <- "UTF-8"
   for (other in mget(ls(links$open), links$open)) {
     if (identical(other, page)) next

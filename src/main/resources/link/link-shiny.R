@@ -16,7 +16,7 @@ hook <- function(directory, window, keep) {
     manager <- manager_of(asNamespace("shiny"))
     if (is.character(manager)) stop(manager)
     put_in_front(manager, read_script(file.path(directory, "link.js")), window, keep)
-  }, error = function(e) log_line(paste0("pages of this app will not survive a cut of their connection: ",
+  }, error = function(e) log_line(paste0("pages of this app cannot reconnect after a lost connection: ",
     conditionMessage(e), " (shiny ", tryCatch(getNamespaceVersion("shiny"), error = function(e) "?"), ")")))
   if (isNamespaceLoaded("shiny")) install() else setHook(packageEvent("shiny", "onLoad"), install)
   invisible()
@@ -32,16 +32,16 @@ log_line <- function(line) message("carrel link: ", line)
 
 # @return shiny's handler manager, or a text that says what is missing of it
 manager_of <- function(shiny) {
-  if (!is.function(shiny$httpResponse)) return("it has no httpResponse")
+  if (!is.function(shiny$httpResponse)) return("shiny has no httpResponse")
   manager <- shiny$handlerManager
-  if (!is.environment(manager)) return("it has no handlerManager")
+  if (!is.environment(manager)) return("shiny has no handlerManager")
   for (name in c("addHandler", "addWSHandler")) {
-    if (!is.function(manager[[name]])) return(paste0("its handlerManager has no ", name))
-    if (length(formals(manager[[name]])) < 2) return(paste0("its handlerManager's ", name, " takes something else"))
+    if (!is.function(manager[[name]])) return(paste0("shiny's handlerManager has no ", name))
+    if (length(formals(manager[[name]])) < 2) return(paste0("shiny's handlerManager$", name, " has unexpected arguments"))
   }
   for (name in c("handlers", "wsHandlers"))
     if (!is.environment(manager[[name]]) || !is.function(manager[[name]]$invoke))
-      return(paste0("its handlerManager has no list of ", name))
+      return(paste0("shiny's handlerManager has no list of ", name))
   manager
 }
 
@@ -58,7 +58,7 @@ put_in_front <- function(manager, script, window, keep) {
     }
     if (!linked) return(NULL)
     if (!is_socket(ws)) {
-      if (!said) log_line("pages will not survive a cut of their connection: this httpuv's WebSocket is another")
+      if (!said) log_line("pages cannot reconnect after a lost connection: this httpuv version has an unsupported WebSocket class")
       said <<- TRUE
       return(NULL)
     }
@@ -80,7 +80,7 @@ put_in_front <- function(manager, script, window, keep) {
 # @return NULL where the app is to answer
 own_answer <- function(req, script) {
   if (identical(req$PATH_INFO, SHOWS_PAGES)) return(response(204L, "text/plain", ""))
-  if (role_of(req) == "view" && !only_looks(req)) return(response(403L, "text/plain", "You can only look here."))
+  if (role_of(req) == "view" && !only_looks(req)) return(response(403L, "text/plain", "You have view-only access to this session."))
   if (identical(req$PATH_INFO, SCRIPT) && reads(req))
     response(200L, "text/javascript; charset=UTF-8", script$text, list("Cache-Control" = "private, max-age=86400"))
 }

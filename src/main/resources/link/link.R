@@ -38,7 +38,7 @@ accept <- function(links, ws) {
   ws$onMessage(function(binary, message) heard(links, at, binary, message))
   ws$onClose(function() lost(links, at))
   # Shiny takes the seconds until the next timer for milliseconds, and wakes that often: none may stay without need.
-  at$cancel_timer <- later::later(function() refuse(links, at, "no hello came"), HELLO_SECONDS)
+  at$cancel_timer <- later::later(function() refuse(links, at, "timed out waiting for the handshake"), HELLO_SECONDS)
   TRUE
 }
 
@@ -49,9 +49,9 @@ heard <- function(links, at, binary, message) {
   if (letter == 0x6d && !is.null(at$link)) return(heard_message(links, at, binary, bytes)) # m
   if (letter == 0x73 && !is.null(at$link)) return(told(links, at, bytes)) # s
   text <- control_text(bytes)
-  if (is.null(text)) return(refuse(links, at, "that is no frame of a link"))
+  if (is.null(text)) return(refuse(links, at, "invalid frame"))
   if (letter == 0x68 && is.null(at$link)) return(hello(links, at, strsplit(text, " ", fixed = TRUE)[[1]])) # h
-  if (is.null(at$link)) return(refuse(links, at, "a hello comes first"))
+  if (is.null(at$link)) return(refuse(links, at, "the first frame must be a handshake"))
   number <- count_of(substring(text, 2))
   switch(substr(text, 1, 1),
     a = acknowledged(links, at, number),
@@ -60,7 +60,7 @@ heard <- function(links, at, binary, message) {
       tell(at, "p", at$link$received)
     },
     b = end(links, at$link, "the page was left", quiet = TRUE),
-    refuse(links, at, "that is no frame of a link")
+    refuse(links, at, "invalid frame")
   )
   invisible()
 }
@@ -81,11 +81,11 @@ tell <- function(at, letter, count) at$ws$send(paste0(letter, digits(count)))
 hello <- function(links, at, words) {
   at$cancel_timer()
   if (length(words) < 3 || words[1] != "h" || words[2] != VERSION)
-    return(refuse(links, at, paste("version", VERSION, "is spoken here")))
+    return(refuse(links, at, paste("expected protocol version", VERSION)))
   if (words[3] == "new" && length(words) == 3) return(begin(links, at))
   if (words[3] == "resume" && length(words) == 6)
     return(resume(links, at, words[4], words[5], count_of(words[6])))
-  refuse(links, at, "that is no hello")
+  refuse(links, at, "invalid handshake")
 }
 
 # The connection is closed with its reason, and so is the link it carries; one it was only tried on stays as it is.
@@ -126,7 +126,7 @@ begin <- function(links, at) {
   assign(link$id, link, links$open)
   at$ws$send(paste("h", VERSION, "new", link$id, link$key, digits(links$window)))
   served <- try(links$serve(socket(links, link, at$ws$request)))
-  if (inherits(served, "try-error")) return(end(links, link, "the app failed to take the page"))
+  if (inherits(served, "try-error")) return(end(links, link, "the app failed while opening the page"))
   pages_changed(links, link)
   invisible()
 }
@@ -162,9 +162,9 @@ give <- function(links, link, message) {
   link$flight <- link$flight + size
   fits <- link$kept_bytes + size <= links$keep
   if (away && !fits)
-    return(end(links, link, paste("more than", digits(links$keep), "bytes waited for a page that was away")))
+    return(end(links, link, paste("more than", digits(links$keep), "bytes were queued while the page was disconnected")))
   if (!away && !alone && link$flight > FLIGHT * links$keep)
-    return(end(links, link, paste(digits(link$flight), "bytes were sent to a page that acknowledges nothing")))
+    return(end(links, link, paste(digits(link$flight), "bytes were sent, but the page did not acknowledge them")))
   assign(number, size, link$sizes)
   if (fits) {
     assign(number, frame, link$kept)
@@ -182,7 +182,7 @@ give <- function(links, link, message) {
 acknowledged <- function(links, at, number) {
   link <- at$link
   if (is.na(number) || number > link$sent) {
-    refuse(links, at, "that was never sent")
+    refuse(links, at, "the page acknowledged a message that was never sent")
     return(FALSE)
   }
   if (number <= link$acked) return(TRUE)
@@ -202,7 +202,7 @@ heard_message <- function(links, at, binary, bytes) {
   space <- match(as.raw(0x20), head)
   number <- if (is.na(space) || space < 3 || any(head[seq_len(space)] > 0x7e | head[seq_len(space)] == 0)) NA_real_
     else count_of(rawToChar(head[2:(space - 1)]))
-  if (is.na(number)) return(refuse(links, at, "that is no frame of a link"))
+  if (is.na(number)) return(refuse(links, at, "invalid frame"))
   if (number <= link$received) return(invisible()) # sent again, and here already
   if (number > link$received + 1) return(refuse(links, at, "a message is missing"))
   link$received <- number
@@ -223,7 +223,7 @@ deliver <- function(links, link, binary, payload) {
     done <- try(func(binary, payload))
     # as httpuv does: a session whose handler failed is ended
     if (inherits(done, "try-error"))
-      return(end(links, link, failure(link, attr(done, "condition"), "the app failed on a message")))
+      return(end(links, link, failure(link, attr(done, "condition"), "the app failed while handling a message")))
   }
   invisible()
 }
@@ -237,27 +237,27 @@ lost <- function(links, at) {
   if (is.null(link) || link$over) return(invisible())
   link$at <- NULL
   # it never proved that it has the key, so it can't come back
-  if (link$received == 0) return(end(links, link, "the page left before it began"))
+  if (link$received == 0) return(end(links, link, "the page disconnected before it sent its first message"))
   link$cut_since <- Sys.time()
   pages_changed(links)
   link$cancel_window <- later::later(function() {
     if (is.null(link$at))
-      end(links, link, paste("the page did not come back within", digits(links$window), "s"))
+      end(links, link, paste("the page did not reconnect within", digits(links$window), "s"))
   }, links$window)
   invisible()
 }
 
 resume <- function(links, at, id, key, received) {
   link <- if (grepl("^[0-9a-f]{16}$", id)) links$open[[id]]
-  if (is.null(link)) return(refuse(links, at, "there is no such page any more", "gone"))
-  if (!same(key, link$key)) return(refuse(links, at, paste("a wrong key for the page", id)))
+  if (is.null(link)) return(refuse(links, at, "the page has expired", "gone"))
+  if (!same(key, link$key)) return(refuse(links, at, paste("wrong key for the page", id)))
   if (role_of(at$ws$request) != link$role)
-    return(refuse(links, at, "you were let in anew; load the page again", "gone"))
+    return(refuse(links, at, "your access to this session has changed; reload the page", "gone"))
   if (is.na(received) || received > link$sent || received < link$acked)
-    return(refuse(links, at, "that is not where this page stands"))
+    return(refuse(links, at, "the page asked to resume at an invalid message number"))
   if (received < link$dropped) {
-    end(links, link, paste("more than", digits(links$keep), "bytes were on their way when it was cut"))
-    return(refuse(links, at, "too much was on its way when it was cut", "gone"))
+    end(links, link, paste("more than", digits(links$keep), "bytes were in transit when the connection was lost"))
+    return(refuse(links, at, "too much data was in transit when the connection was lost", "gone"))
   }
   old <- link$at
   link$at <- at
@@ -273,7 +273,7 @@ resume <- function(links, at, id, key, received) {
   again <- if (link$sent > received) digits(seq(received + 1, link$sent)) else character()
   for (number in again) at$ws$send(get(number, link$kept, inherits = FALSE))
   pages_changed(links, link)
-  links$log(sprintf("page %s is back%s, %d messages sent again", id,
+  links$log(sprintf("page %s reconnected%s, %d messages sent again", id,
     if (is.null(old)) sprintf(" after %.1f s", as.numeric(Sys.time() - link$cut_since, units = "secs")) else "",
     length(again)))
   invisible()
@@ -298,7 +298,7 @@ end <- function(links, link, why, quiet = FALSE) {
   if (!quiet) links$log(paste0("page ", link$id, " ended: ", why))
   later::later(function() {
     for (func in link$on_close)
-      tryCatch(func(), error = function(e) links$log(paste("the app failed at its end:", conditionMessage(e))))
+      tryCatch(func(), error = function(e) links$log(paste("the app failed while closing the page:", conditionMessage(e))))
     link$on_close <- list()
   })
   invisible()
@@ -309,7 +309,7 @@ random_hex <- function(bytes) {
   source <- file("/dev/urandom", "rb", raw = TRUE)
   on.exit(close(source))
   got <- readBin(source, "raw", bytes)
-  if (length(got) != bytes) stop("/dev/urandom gave too little")
+  if (length(got) != bytes) stop("could not read enough bytes from /dev/urandom")
   paste(as.character(got), collapse = "")
 }
 

@@ -103,8 +103,8 @@ class Session:
     def refuse(self, code):
         why = " ".join(said[-1].split()) if said else libpam.pam_strerror(self.handle, code).decode()
         libpam.pam_end(self.handle, code)
-        more = "(/etc/pam.d/%s; see the system's log)" % self.service
-        sys.exit("PAM refuses %s a session: %s %s" % (self.account, why, more))
+        more = "(/etc/pam.d/%s; see the system log)" % self.service
+        sys.exit("PAM refuses to open a session for %s: %s %s" % (self.account, why, more))
 
 
 def stay():
@@ -135,14 +135,15 @@ def main(service, account, group, home, limits):
     os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
     leader = libc.syscall(PIDFD_OPEN, os.getpid(), 0)
     if leader < 0:
-        sys.exit("PAM sessions need Linux 5.3 or later; take sessions.pam-service out of the settings")
+        sys.exit("PAM sessions require Linux 5.3 or later; remove sessions.pam-service from the settings")
     os.initgroups(account, int(group))  # before pam_setcred, which may add some
     session = Session(service, account)
     stays, goes = stay()
     session.open()
     if not os.path.isdir(home):
         session.close()
-        sys.exit("%s has no home %s; make it, or add pam_mkhomedir.so to /etc/pam.d/%s" % (account, home, service))
+        fix = "create it, or add pam_mkhomedir.so to /etc/pam.d/%s" % service
+        sys.exit("the home directory %s of %s does not exist; %s" % (home, account, fix))
     if os.fork() == 0:
         os.close(goes)
         close_after(session, leader)

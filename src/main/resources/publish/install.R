@@ -11,15 +11,15 @@ fail <- function(...) {
 }
 
 directory <- unpack(Sys.getenv("CARREL_ADDRESS"), Sys.getenv("CARREL_INSIDE"))
-if (is.null(directory)) fail("ERROR: no package could be fetched from ", sub("//[^/]*@", "//", Sys.getenv("CARREL_ADDRESS")))
+if (is.null(directory)) fail("ERROR: could not download a package from ", sub("//[^/]*@", "//", Sys.getenv("CARREL_ADDRESS")))
 about <- read.dcf(file.path(directory, "DESCRIPTION"), c("Package", "Built", "SystemRequirements"))[1, ]
-if (!identical(about[["Package"]], name)) fail("ERROR: the archive holds the package ", about[["Package"]])
+if (!identical(about[["Package"]], name)) fail("ERROR: the archive contains a different package: ", about[["Package"]])
 
 r <- function(...) system2(file.path(R.home("bin"), "R"), shQuote(c(...))) == 0
 installed <- if (is.na(about[["Built"]]) || !dir.exists(file.path(directory, "Meta"))) {
   r("CMD", "INSTALL", "--no-docs", "--no-multiarch", paste0("--library=", result), directory)
 } else {
-  message("* taking the binary of ", name)
+  message("* using the binary package of ", name)
   file.rename(directory, file.path(result, name)) &&
     !inherits(try(loadNamespace(name, lib.loc = c(result, .libPaths()))), "try-error")
 }

@@ -26,7 +26,7 @@ fits() {
 cd "$TMPDIR"
 mkdir library work result
 perl -e 'for my $tree (split /:/, $ENV{CARREL_TREES}) {
-    opendir my $entries, $tree or die "a package is gone: $!\n";
+    opendir my $entries, $tree or die "could not open the directory of a package: $!\n";
     symlink "$tree/$_", "library/$_" for grep !/^\./, readdir $entries;
 }'
 [ -z "${CARREL_FILES:-}" ] || (cd "$CARREL_FILES" && cp -Rp --parents -- "${CARREL_ONLY:-.}" "$TMPDIR/work")

@@ -33,7 +33,7 @@ for (contrib in contrib.url(repositories, "source")) {
   options(timeout = index_seconds)
   current <- tryCatch(suppressWarnings(available.packages(contrib, filters = "R_version")), error = function(e) NULL)
   if (!NROW(current)) {
-    message("No packages are listed at ", sub("//[^/]*@", "//", contrib), ", or it can't be reached.")
+    message("The repository ", sub("//[^/]*@", "//", contrib), " is unreachable or lists no packages.")
     next
   }
   answering <- c(answering, contrib)

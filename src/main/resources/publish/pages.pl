@@ -82,7 +82,7 @@ sub answer {
 
 # for its user, and for the group of its directory, which is the gateway's
 umask 007;
-my $server = IO::Socket::UNIX->new(Local => $ARGV[0], Listen => SOMAXCONN) or die "Error: can't listen: $!\n";
+my $server = IO::Socket::UNIX->new(Local => $ARGV[0], Listen => SOMAXCONN) or die "Error: could not listen on the socket: $!\n";
 my $WNOHANG = 1;
 my $open = 0;
 while (1) {

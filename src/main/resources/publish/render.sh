@@ -26,5 +26,5 @@ cd "$result"
 for first in index.html "${CARREL_ENTRY%.*}.html" "${name%.*}".* *.html *.pdf; do
     [ ! -f "$first" ] || { echo "$first" >.entry; exit; }
 done
-echo "ERROR: rendering made no page"
+echo "ERROR: rendering did not produce a page"
 exit 1

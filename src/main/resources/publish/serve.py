@@ -26,7 +26,7 @@ def load():
         found = getattr(module, candidate, None)
         if found is not None:
             return found() if candidate in FACTORIES else found
-    sys.exit(f"Error: {name} has no object called {attribute or 'app'}; name it in the entrypoint, as module:object")
+    sys.exit(f"Error: {name} has no object named {attribute or 'app'}; set the entrypoint to module:object")
 
 
 def script():
@@ -104,7 +104,7 @@ def streamlit():
 
         address = "127.0.0.1"
         if not hasattr(starlette_server, "_bind_socket"):
-            sys.exit("Error: this Streamlit can't be given a socket; name streamlit<=1.65 in the requirements")
+            sys.exit("Error: this Streamlit version cannot use a socket; put streamlit<=1.65 in the requirements")
         starlette_server._bind_socket = lambda *_: socket.create_server(SOCKET, family=socket.AF_UNIX)
     sys.argv = ["streamlit", "run", script(), "--server.address", address, "--server.headless", "true"]
     sys.argv += ["--server.fileWatcherType", "none", "--browser.gatherUsageStats", "false"]

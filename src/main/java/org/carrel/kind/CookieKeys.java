@@ -42,7 +42,7 @@ public final class CookieKeys {
 
     /// Reads it now, if it can be read.
     public void look(String path) {
-        obstacle(path).ifPresent(why -> log.warn("key of an rserver not read cause=\"{}\"", why));
+        obstacle(path).ifPresent(why -> log.warn("could not read the secure cookie key of RStudio Server cause=\"{}\"", why));
     }
 
     /// Why there is no such key, with the next step.
@@ -81,8 +81,7 @@ public final class CookieKeys {
         while (end < key.length && key[end] != 0) end++;
         if (end == 0)
             throw new IOException(
-                    path + " begins with a NUL byte, so everybody could sign in as anybody: delete it, and"
-                            + " let rserver make a new one");
+                    path + " starts with a NUL byte, which would let anyone sign in as any user;" + " delete the file so that RStudio Server generates a new key");
         return Arrays.copyOf(key, end);
     }
 
@@ -91,27 +90,23 @@ public final class CookieKeys {
             if (!Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS))
                 throw new IOException(
                         Files.exists(path, LinkOption.NOFOLLOW_LINKS)
-                                ? path + " is no plain file"
-                                : "there is no " + path + "; rserver makes it when it starts first, then copy it to all"
-                                        + " machines and restart Carrel");
+                                ? path + " is not a regular file"
+                                : path + " does not exist; start RStudio Server once to generate this key" + " file, then copy the file to all nodes and restart Carrel");
             int mode = (int) Files.getAttribute(path, "unix:mode", LinkOption.NOFOLLOW_LINKS);
             if ((mode & FORBIDDEN) != 0)
-                throw new IOException(path + " is open to others, who could sign in as anybody: chmod 600 " + path
-                        + ", and let rserver make a new one");
+                throw new IOException(path + " is accessible to other users, who could use the key to sign in as anyone; run chmod 600 " + path + ", and have RStudio Server generate a new key");
             byte[] key;
             try (var in = Files.newInputStream(path, LinkOption.NOFOLLOW_LINKS)) {
                 key = in.readNBytes(BYTES_MOST + 1);
             }
             if (key.length < SecureCookie.KEY_LEAST || key.length > BYTES_MOST)
-                throw new IOException(path + " must have " + SecureCookie.KEY_LEAST + " to " + BYTES_MOST
-                        + " bytes to be the key of an rserver, not " + key.length);
+                throw new IOException(path + " is not a valid RStudio Server key: its size in bytes must be " + SecureCookie.KEY_LEAST + " to " + BYTES_MOST + ", not " + key.length);
             return counted(path, key);
         } catch (NoSuchFileException gone) {
-            throw new IOException("there is no " + path, gone);
+            throw new IOException("file not found: " + path, gone);
         } catch (AccessDeniedException denied) {
             throw new IOException(
-                    path + " can't be read by this program: start Carrel as root (it is read before root is given up;"
-                            + " restart Carrel when the key is new)",
+                    path + " is not readable by Carrel; start Carrel as root, and restart it whenever the" + " key changes (Carrel reads the key before it drops root privileges)",
                     denied);
         }
     }

@@ -135,7 +135,7 @@ public final class JupyterDriver implements KindDriver {
                 from traitlets.config import Application
                 running = type(Application.instance())
                 if not hasattr(running, 'sock'):
-                    sys.exit('This Jupyter cannot listen on a socket: it needs jupyter-server 1.9 or notebook 6.1')
+                    sys.exit('This Jupyter cannot listen on a socket; install jupyter-server 1.9+ or notebook 6.1+')
                 classic = any(kind.__module__ == 'notebook.notebookapp' for kind in running.__mro__)
                 server = c.NotebookApp if classic else c.ServerApp
                 identity = server
@@ -190,13 +190,11 @@ public final class JupyterDriver implements KindDriver {
                 : found(app).isEmpty())
             return Optional.of(
                     named.isEmpty()
-                            ? "Jupyter is not installed: apt-get install jupyter-notebook r-cran-irkernel, or jupyterlab"
-                                    + " where your system has it"
-                            : "command: there is no program " + named + "; say " + LAB + ", " + NOTEBOOK
-                                    + ", or the path of one");
+                            ? "Jupyter is not installed; run apt-get install jupyter-notebook" + " r-cran-irkernel, or install jupyterlab if your system provides it"
+                            : "the program " + named + " was not found; set command to " + LAB + ", " + NOTEBOOK + ", or the full path of one of them");
         if (app.directory().isPresent()
                 && !Files.isDirectory(Path.of(app.directory().get())))
-            return Optional.of("there is no directory " + app.directory().get());
+            return Optional.of("directory not found: " + app.directory().get());
         return Optional.empty();
     }
 
@@ -208,7 +206,7 @@ public final class JupyterDriver implements KindDriver {
                 prefixOf(served.endpoint()) + "/api/kernels?no_track_activity=1",
                 header(served.secret()),
                 PATIENCE);
-        if (reply.status() != 200) throw new IOException("Jupyter answers " + reply.status() + " about its kernels");
+        if (reply.status() != 200) throw new IOException("could not list the kernels: Jupyter responded with status " + reply.status());
         for (JsonNode kernel : JSON.readTree(reply.body()))
             if (kernel.path("execution_state").asText().equals("busy")) return true;
         return false;
@@ -226,7 +224,7 @@ public final class JupyterDriver implements KindDriver {
         return switch (endpoint) {
             case Endpoint.Unix unix ->
                 "/s/" + Path.of(unix.path()).resolve("..").normalize().getFileName();
-            case Endpoint.Tcp tcp -> throw new IllegalArgumentException("Jupyter listens on a socket, not on " + tcp);
+            case Endpoint.Tcp tcp -> throw new IllegalArgumentException("Jupyter must listen on a Unix socket, not on " + tcp);
         };
     }
 

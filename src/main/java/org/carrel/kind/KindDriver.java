@@ -125,7 +125,7 @@ public interface KindDriver {
     /// @throws IllegalArgumentException when the session was given a port
     static String socketOf(Site site) {
         if (site.endpoint() instanceof Endpoint.Unix unix) return unix.path();
-        throw new IllegalArgumentException("this kind listens on a socket, not on " + site.endpoint());
+        throw new IllegalArgumentException("this kind of app must listen on a Unix socket, not on " + site.endpoint());
     }
 
     enum Listening {
@@ -222,7 +222,7 @@ public interface KindDriver {
             public static final int MOST = 256;
 
             public Greeting {
-                require(bytes >= begins.length() && bytes <= MOST, "a greeting has at most " + MOST + " bytes");
+                require(bytes >= begins.length() && bytes <= MOST, "the greeting that a readiness probe expects can have at most " + MOST + " bytes");
             }
         }
     }

@@ -63,7 +63,7 @@ public final class RStudioDriver implements KindDriver {
 
     private static final Duration COOKIE_LIFE = Duration.ofMinutes(60);
     private static final Duration COOKIE_FRESH = Duration.ofMinutes(30);
-    private static final String NEXT = ": systemctl start rstudio-server, or mend rserver: in the settings";
+    private static final String NEXT = "; run systemctl start rstudio-server, or correct the app's rserver setting";
     /// accounts, in a trial
     private static final int TRIED_MOST = 20;
 
@@ -105,7 +105,7 @@ public final class RStudioDriver implements KindDriver {
 
     @Override
     public Optional<String> comesBack() {
-        return Optional.of("RStudio keeps your objects for the next start");
+        return Optional.of("RStudio will restore your R objects the next time you start it");
     }
 
     @Override
@@ -130,7 +130,7 @@ public final class RStudioDriver implements KindDriver {
         String account = attachment
                 .accountOf(user)
                 .orElseThrow(() -> new IllegalArgumentException(
-                        user + " has no account of the machine there; the administrator can name one in its accounts"));
+                        user + " has no system account for this RStudio Server; an" + " administrator can assign one in the app's accounts setting"));
         return Optional.of(new SignOn(account, Optional.of(attachment.key())));
     }
 
@@ -154,7 +154,7 @@ public final class RStudioDriver implements KindDriver {
 
     @Override
     public Optional<String> obstacle(App app) {
-        if (app.service().isPresent()) return Optional.of("RStudio can't be a service: every user has a session");
+        if (app.service().isPresent()) return Optional.of("RStudio cannot run as a service, because each user needs a separate session");
         return app.attachment().isPresent() ? obstacle(app.attachment().get()) : launchObstacle(app);
     }
 
@@ -198,7 +198,7 @@ public final class RStudioDriver implements KindDriver {
                         : SignOnTrial.refusalOfKey(attachment.server(), inject);
                 if (refusal.isPresent()) return refusal;
             } catch (IOException e) {
-                return Optional.of("the sign-on at RStudio Server couldn't be tried: " + e.getMessage());
+                return Optional.of("could not test signing in to RStudio Server: " + e.getMessage());
             }
         return Optional.empty();
     }
@@ -213,14 +213,12 @@ public final class RStudioDriver implements KindDriver {
 
     private Optional<String> launchObstacle(App app) {
         if (apart)
-            return Optional.of("an rserver of its own needs an account of the machine, and sessions here have uids of"
-                    + " their own: attach to the machine's rserver (rserver:, secure-cookie-key:, accounts:)");
+            return Optional.of("starting a separate RStudio Server for each session requires system accounts, but" + " sessions on this node run with uids that Carrel assigns; attach the app to the" + " system's RStudio Server instead (set rserver, secure-cookie-key and accounts)");
         String named = app.command().isEmpty() ? "" : app.command().getFirst();
         boolean there = named.isEmpty() ? program().isPresent() : Files.isExecutable(Path.of(named));
         return there
                 ? Optional.empty()
-                : Optional.of("there is no " + (named.isEmpty() ? PROGRAM : named)
-                        + ": install RStudio Server, or name its rserver in command:");
+                : Optional.of("the program " + (named.isEmpty() ? PROGRAM : named) + " was not found; install RStudio Server, or set command to the path of rserver");
     }
 
     private Optional<Path> program() {

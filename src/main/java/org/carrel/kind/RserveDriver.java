@@ -143,10 +143,10 @@ public final class RserveDriver implements KindDriver {
     @Override
     public Optional<String> obstacle(App app) {
         if (app.service().isEmpty())
-            return Optional.of("all users share an Rserve: say per-node: 1, how many there are to be on each node");
+            return Optional.of("an Rserve app is shared by all users and needs a number of" + " replicas; for example, set per-node: 1 to run one on each node");
         if (app.directory().isPresent()
                 && !Files.isDirectory(Path.of(app.directory().get())))
-            return Optional.of("there is no directory " + app.directory().get());
+            return Optional.of("directory not found: " + app.directory().get());
         return opened().or(installedPrograms::rserveObstacle);
     }
 
@@ -156,8 +156,7 @@ public final class RserveDriver implements KindDriver {
                     .filter(Matcher::matches)
                     .findFirst()
                     .map(port ->
-                            machines + " opens a port at which anybody could run commands, for every Rserve of this"
-                                    + " machine: remove its line " + port.group(1));
+                            machines + " makes every Rserve on this node open a port on which anyone" + " could run commands; remove this line from the file: " + port.group(1));
         } catch (IOException | UncheckedIOException none) {
             return Optional.empty(); // it isn't there, or not for Rserve either
         }

@@ -36,7 +36,7 @@ final class SecureCookie {
             mac.init(new SecretKeySpec(key, "HmacSHA256"));
             return Base64.getEncoder().encodeToString(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
         } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("every JDK has HmacSHA256", missing);
+            throw new IllegalStateException("this JDK does not provide HmacSHA256", missing);
         }
     }
 

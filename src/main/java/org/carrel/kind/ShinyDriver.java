@@ -135,15 +135,15 @@ public final class ShinyDriver implements KindDriver {
     @Override
     public Optional<String> obstacle(App app) {
         if (app.directory().isEmpty())
-            return Optional.of("path is missing: the directory that holds app.R"
-                    + (app.isContained() ? "; for an app that is in its image say kind: web" : ""));
+            return Optional.of("path is missing; set it to the directory that contains app.R"
+                    + (app.isContained() ? ", or set kind: web if the app is inside the container image" : ""));
         Path directory = Path.of(app.directory().get());
-        if (!Files.isDirectory(directory)) return Optional.of("there is no directory " + directory);
+        if (!Files.isDirectory(directory)) return Optional.of("directory not found: " + directory);
         if (!Files.isReadable(directory) || !Files.isExecutable(directory)) return Optional.of(closed(directory));
         ShinyFiles found = ShinyFiles.in(directory);
         switch (found.kind()) {
             case NONE -> {
-                return Optional.of("wrong directory: " + directory + " holds neither " + ShinyFiles.WANTED);
+                return Optional.of("wrong directory: " + directory + " contains neither " + ShinyFiles.WANTED);
             }
             case QUARTO -> {
                 return Optional.of(quarto(found.files().getFirst()));
@@ -153,7 +153,7 @@ public final class ShinyDriver implements KindDriver {
         for (Path file : found.files()) if (!Files.isReadable(file)) return Optional.of(closed(file));
         if (app.isContained()) return Optional.empty();
         if (app.start() == StartMode.FORK && !installedPrograms.has("perl"))
-            return Optional.of("start: fork needs perl: install it, or say start: ordinary");
+            return Optional.of("start: fork requires Perl; install perl, or set start: ordinary");
         return installedPrograms
                 .shinyObstacle()
                 .or(() -> found.kind() == ShinyFiles.Kind.DOCUMENT
@@ -163,12 +163,11 @@ public final class ShinyDriver implements KindDriver {
 
     private static String quarto(Path document) {
         return document
-                + " is a Quarto document, which only its own program serves: say kind: web and command: [quarto,"
-                + " serve, " + document.getFileName() + ", --host, 127.0.0.1, --port, \"{port}\", --no-browser]";
+                + " is a Quarto document, which must be served by the quarto" + " program; set kind: web and command: [quarto, serve, " + document.getFileName() + ", --host, 127.0.0.1, --port, \"{port}\", --no-browser]";
     }
 
     private static String closed(Path path) {
-        return path + " can't be read by Carrel: chmod -R o+rX " + path;
+        return path + " is not readable by Carrel; run: chmod -R o+rX " + path;
     }
 
     @Override

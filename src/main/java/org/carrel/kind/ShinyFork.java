@@ -24,7 +24,7 @@ final class ShinyFork implements KindDriver.Forking {
 
     /// so that the sessions say why
     private static final String NO_DOCUMENT = """
-            message("%san R Markdown document is rendered for each session anew"); \
+            message("%san R Markdown document is rendered separately for each session"); \
             quit(save = "no", status = 75L)""".formatted(REFUSED);
 
     private final ShinyDriver driver;
@@ -59,7 +59,7 @@ final class ShinyFork implements KindDriver.Forking {
     @Override
     public KindDriver.Plan alone(App app, KindDriver.Site site, String why) {
         KindDriver.Plan ordinary = driver.plan(app, site);
-        String said = "carrel: not forked, because " + why + "; this session starts the ordinary way";
+        String said = "carrel: this session was not forked because " + why + "; starting a new R process instead";
         return before(List.of("sh", "-c", "echo \"$0\"; exec \"$@\"", said), ordinary, ordinary.files());
     }
 

@@ -29,7 +29,7 @@ final class ShinyLink {
             local(tryCatch({ d <- Sys.getenv("CARREL_LINK"); if (nzchar(d)) { e <- new.env(parent = baseenv()); \
             for (f in c("link.R", "link-mirror.R", "link-shiny.R")) sys.source(file.path(d, f), e); \
             e$hook(d, as.numeric(Sys.getenv("CARREL_LINK_WINDOW")), as.numeric(Sys.getenv("CARREL_LINK_KEEP"))) } }, \
-            error = function(e) message("carrel link: pages of this app will not survive a cut of their connection: ", \
+            error = function(e) message("carrel link: pages of this app cannot reconnect after a lost connection: ", \
             conditionMessage(e))))""";
 
     private ShinyLink() {}

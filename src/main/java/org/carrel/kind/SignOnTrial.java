@@ -42,9 +42,7 @@ final class SignOnTrial {
         try {
             SocketHttp.Reply events = ask(server, "POST", "/events/get_events", headers, question, AT_ONCE);
             return events.status() == 200 && UNAUTHORIZED.matcher(events.body()).find()
-                    ? Optional.of("RStudio Server refuses the account " + account + ": it must exist on this machine,"
-                            + " with a uid and groups that auth-minimum-user-id and auth-required-user-group in"
-                            + " /etc/rstudio/rserver.conf allow")
+                    ? Optional.of("RStudio Server rejected the account " + account + "; the account must exist on this node, and its uid and groups must satisfy" + " auth-minimum-user-id and auth-required-user-group in /etc/rstudio/rserver.conf")
                     : Optional.empty();
         } catch (SocketTimeoutException handedOn) {
             return Optional.empty(); // to an R that answers one page after the other
@@ -86,13 +84,10 @@ final class SignOnTrial {
 
     private static String away(String location) {
         if (location.contains("unsupported_browser"))
-            return "RStudio Server takes Carrel for an unsupported browser: www-verify-user-agent=0 in"
-                    + " /etc/rstudio/rserver.conf";
+            return "RStudio Server rejected Carrel as an unsupported browser; set" + " www-verify-user-agent=0 in /etc/rstudio/rserver.conf";
         if (location.contains("auth-sign-in"))
-            return "RStudio Server doesn't accept Carrel's sign-on, so its key is another one: secure-cookie-key: must"
-                    + " name the file it reads (" + CookieKeys.FIRST + " where there is one, else " + CookieKeys.SECOND
-                    + "); when the key is new, restart RStudio Server and Carrel";
-        return "RStudio Server leads away from its first page, to " + location.replaceAll("[^ -~]", "?");
+            return "RStudio Server rejected Carrel's sign-in cookie because the two use different" + " keys; set secure-cookie-key to the file that RStudio Server reads (" + CookieKeys.FIRST + " if it exists, otherwise " + CookieKeys.SECOND + "); if the key has changed, restart RStudio Server and Carrel";
+        return "RStudio Server unexpectedly redirected its start page to " + location.replaceAll("[^ -~]", "?");
     }
 
     private static String token(List<Header> inject) {

@@ -44,7 +44,7 @@ final class SocketHttp {
         int end = answer.indexOf("\r\n\r\n");
         String[] first = answer.lines().findFirst().orElse("").split(" ");
         if (end < 0 || first.length < 2 || !first[0].startsWith("HTTP/1.") || !first[1].matches("[1-5][0-9][0-9]"))
-            throw new IOException("no HTTP answer from " + endpoint);
+            throw new IOException("no valid HTTP response from " + endpoint);
         String location = answer.substring(0, end)
                 .lines()
                 .filter(line -> line.regionMatches(true, 0, LOCATION, 0, LOCATION.length()))
@@ -77,14 +77,14 @@ final class SocketHttp {
                 if (read == 0) await(selector, deadline);
                 answer.write(in.array(), 0, read);
                 if (answer.size() > MOST_BYTES)
-                    throw new IOException("an answer of more than " + MOST_BYTES + " bytes");
+                    throw new IOException("the response is larger than " + MOST_BYTES + " bytes");
             }
         }
     }
 
     private static void await(Selector selector, long deadline) throws IOException {
         long left = (deadline - System.nanoTime()) / 1_000_000;
-        if (left <= 0) throw new SocketTimeoutException("no answer in time");
+        if (left <= 0) throw new SocketTimeoutException("timed out waiting for a response");
         selector.select(left);
         selector.selectedKeys().clear();
     }

@@ -101,20 +101,20 @@ public final class WebDriver implements KindDriver {
     @Override
     public Optional<String> obstacle(App app) {
         if (app.command().isEmpty() && !app.isContained())
-            return Optional.of("command is missing: what is to be started");
+            return Optional.of("command is missing; set it to the program that starts the app");
         if (!uses(app, SOCKET) && !uses(app, PORT) && !app.isContained())
-            return Optional.of("command must hold {socket} or {port}, else nobody knows where it listens");
+            return Optional.of("command must contain {socket} or {port}, so that Carrel can tell the app where to listen");
         if (uses(app, SOCKET) && uses(app, PORT))
-            return Optional.of("command holds {socket} and {port}: only one can be the place where it listens");
+            return Optional.of("command contains both {socket} and {port}; use only one of them");
         if (ownPort(app).isPresent() && !installedPrograms.has("perl"))
-            return Optional.of("a port needs perl here, to keep it from other users: use {socket}, or install perl");
+            return Optional.of("an app that listens on a port requires Perl to keep other users" + " from connecting to that port; install perl, or use {socket}");
         if (app.directory().isPresent()
                 && !Files.isDirectory(Path.of(app.directory().get())))
-            return Optional.of("there is no directory " + app.directory().get());
+            return Optional.of("directory not found: " + app.directory().get());
         if (app.isContained()) return Optional.empty();
         String program = app.command().getFirst();
         boolean there = program.contains("/") ? Files.isExecutable(Path.of(program)) : installedPrograms.has(program);
-        return there ? Optional.empty() : Optional.of("there is no program " + program + " (or it may not be run)");
+        return there ? Optional.empty() : Optional.of("the program " + program + " was not found or is not executable");
     }
 
     private static boolean uses(App app, String place) {

@@ -65,23 +65,23 @@ public record Contained(
     /// @param target absolute path inside
     public record Mount(String source, String target, boolean readOnly) {
         public Mount {
-            require(source.startsWith("/") && target.startsWith("/"), "a mount has absolute paths");
+            require(source.startsWith("/") && target.startsWith("/"), "the source and target of a container mount must be absolute paths");
             // whoever may write to it is root on the machine
-            require(!source.endsWith("/docker.sock"), "the engine's own socket is for no container");
+            require(!source.endsWith("/docker.sock"), "the Docker socket must not be mounted into a container");
         }
     }
 
     public Contained {
-        require(Container.isImage(image), "not the name of an image: " + image);
-        require(uid > 0 && gid > 0, "nothing in a container runs as root");
-        require(Container.isNetwork(network), "not a network of a container's own: " + network);
-        require(mounts.size() <= MOUNTS_MOST, "a container has at most " + MOUNTS_MOST + " mounts");
-        require(labels.size() <= LABELS_MOST, "a container has at most " + LABELS_MOST + " labels");
+        require(Container.isImage(image), "invalid image name: " + image);
+        require(uid > 0 && gid > 0, "containers must not run as root");
+        require(Container.isNetwork(network), "this network is not allowed for a container: " + network);
+        require(mounts.size() <= MOUNTS_MOST, "a container can have at most " + MOUNTS_MOST + " mounts");
+        require(labels.size() <= LABELS_MOST, "a container can have at most " + LABELS_MOST + " labels");
         require(
                 labels.keySet().stream().noneMatch(name -> name.startsWith(Container.OUR_LABELS)),
-                "a label in our own name");
-        require(groups.size() <= GROUPS_MOST && groups.stream().allMatch(group -> group > 0), "not a user's groups");
-        require(gpus.size() <= GPUS_MOST && gpus.stream().allMatch(GPU.asMatchPredicate()), "not names of GPUs");
+                "container labels must not start with the prefix that is reserved for Carrel");
+        require(groups.size() <= GROUPS_MOST && groups.stream().allMatch(group -> group > 0), "the container's group IDs must be greater than 0");
+        require(gpus.size() <= GPUS_MOST && gpus.stream().allMatch(GPU.asMatchPredicate()), "invalid GPU name in the container request");
         gpus = List.copyOf(gpus);
         groups = List.copyOf(groups);
         labels = Map.copyOf(labels);
@@ -172,11 +172,11 @@ public record Contained(
     public static Contained of(JsonNode json) {
         JsonNode host = json.path("HostConfig");
         String[] user = json.path("User").asText().split(":");
-        require(user.length == 2 && user[0].matches("[0-9]{1,9}") && user[1].matches("[0-9]{1,9}"), "not a user");
+        require(user.length == 2 && user[0].matches("[0-9]{1,9}") && user[1].matches("[0-9]{1,9}"), "invalid container user: expected UID:GID");
         Map<String, String> environment = new LinkedHashMap<>();
         for (String variable : texts(json.path("Env"))) {
             int end = variable.indexOf('=');
-            require(end > 0, "not a variable");
+            require(end > 0, "invalid environment variable: expected NAME=VALUE");
             environment.put(variable.substring(0, end), variable.substring(end + 1));
         }
         Map<String, String> labels = new LinkedHashMap<>();

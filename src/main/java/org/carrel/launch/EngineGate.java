@@ -88,7 +88,7 @@ public final class EngineGate {
         try {
             request = checked(asker, engine, uids, persons);
         } catch (IllegalArgumentException | JsonProcessingException refused) {
-            answer(asker, "403 Forbidden", "the gate before the container engine refused: " + refused.getMessage());
+            answer(asker, "403 Forbidden", "Carrel blocked this request to the container engine: " + refused.getMessage());
             return;
         }
         SocketChannel there;
@@ -114,8 +114,8 @@ public final class EngineGate {
     public static String silence(IOException cause) {
         String why = String.valueOf(cause.getMessage());
         return why.contains("Permission denied")
-                ? "its engine's socket is closed to Carrel; start Carrel as root, or put its user into the group docker"
-                : "no engine answers (" + why + "); install docker.io, or say where it is by node.docker.socket";
+                ? "Carrel has no permission to open the Docker socket; start" + " Carrel as root, or add its user to the docker group"
+                : "the container engine is unreachable (" + why + "); install docker.io, or set node.docker.socket to the path of the engine's socket";
     }
 
     private static void answer(SocketChannel asker, String status, String message) throws IOException {
@@ -130,33 +130,33 @@ public final class EngineGate {
             throws IOException {
         List<String> lines = readHead(asker).lines().toList();
         String[] first = lines.getFirst().split(" ");
-        require(first.length == 3, "not a request");
+        require(first.length == 3, "invalid HTTP request line");
         String wanted = first[0] + " " + first[1];
         Matcher create = CREATE.matcher(wanted);
         if (create.matches()) {
             Contained contained = Contained.of(Mapper.JSON.readTree(readBody(asker, lines)));
-            require(Contained.name(contained.id()).equals(create.group(1)), "a container of another name");
+            require(Contained.name(contained.id()).equals(create.group(1)), "the container name does not match the session ID");
             if (!persons.test(contained)) {
-                require(uids.test(contained.uid()), "uid " + contained.uid() + " is none that sessions run with");
+                require(uids.test(contained.uid()), "uid " + contained.uid() + " is not one of the uids that Carrel uses for sessions");
                 // another group's members may do more: docker's are root
                 require(
                         contained.gid() == contained.uid() && contained.groups().isEmpty(),
-                        "gid " + contained.gid() + " isn't that user's own");
+                        "gid " + contained.gid() + " is not the session user's own group");
             }
             for (Contained.Mount mount : contained.mounts()) {
                 requireReachable(mount.source(), contained);
                 // whoever may write to it is root on the machine
                 require(
                         !Files.exists(engine) || !engine.toRealPath().startsWith(mount.source()),
-                        "the engine's own socket is in " + mount.source());
+                        "a volume must not contain the Docker socket: " + mount.source());
             }
             byte[] body = Mapper.JSON.writeValueAsBytes(withOwnRights(contained).json());
             return joined(
                     head(wanted + " HTTP/1.1", "Content-Type: application/json", "Content-Length: " + body.length),
                     body);
         }
-        require(!wanted.contains("..") && !wanted.contains("//"), "a path that leads elsewhere");
-        require(MAY_PASS.stream().anyMatch(may -> may.matcher(wanted).matches()), "sessions don't need " + wanted);
+        require(!wanted.contains("..") && !wanted.contains("//"), "the request path must not contain \"..\" or \"//\"");
+        require(MAY_PASS.stream().anyMatch(may -> may.matcher(wanted).matches()), "sessions are not allowed to make the request " + wanted);
         Optional<String> login =
                 lines.stream().filter(line -> LOGIN.matcher(line).matches()).findFirst();
         return head(wanted + " HTTP/1.1", "Content-Length: 0", login.orElse("Accept: */*"));
@@ -187,17 +187,16 @@ public final class EngineGate {
     /// looks the path up again later: so its user must not be able to put a link there meanwhile.
     private static void requireReachable(String source, Contained user) throws IOException {
         Path path = Path.of(source);
-        require(Files.exists(path), "there is no " + source + " on this machine");
-        require(path.toRealPath().equals(path), source + " is reached through a link: say " + path.toRealPath());
+        require(Files.exists(path), "the volume source " + source + " does not exist on this node");
+        require(path.toRealPath().equals(path), source + " contains a symbolic link; use the real path instead: " + path.toRealPath());
         Path inner = path;
         for (Path above = path.getParent(); above != null; above = above.getParent()) {
             require(
                     (number(above, "mode") & 01) != 0,
-                    source + " lies below " + above + ", where sessions may not go: chmod o+x " + above);
+                    source + " is inside " + above + ", which sessions have no permission to enter; run: chmod o+x " + above);
             require(
                     !mayReplace(user, inner, above),
-                    "the session's user could put something else in the place of " + inner + ": let " + above
-                            + " belong to root, and nobody else write there");
+                    "the session's user has permission to replace " + inner + "; make root the owner of " + above + " and remove write permission for everyone else");
             inner = above;
         }
     }
@@ -219,10 +218,10 @@ public final class EngineGate {
         ByteBuffer one = ByteBuffer.allocate(1); // nothing of the body may be taken with it
         int ends = 0;
         while (ends < 4) {
-            if (asker.read(one.clear()) < 0) throw new EOFException("the request broke off");
+            if (asker.read(one.clear()) < 0) throw new EOFException("the connection closed before the request headers were complete");
             byte b = one.get(0);
             head.write(b);
-            require(head.size() <= HEAD_MOST, "a head of more than " + HEAD_MOST + " bytes");
+            require(head.size() <= HEAD_MOST, "the request headers are larger than " + HEAD_MOST + " bytes");
             ends = b == (ends % 2 == 0 ? '\r' : '\n') ? ends + 1 : b == '\r' ? 1 : 0;
         }
         return head.toString(StandardCharsets.ISO_8859_1);
@@ -234,9 +233,9 @@ public final class EngineGate {
                 .mapToInt(line -> Integer.parseInt(line.substring(line.indexOf(' ') + 1)))
                 .findFirst()
                 .orElse(0);
-        require(length <= BODY_MOST, "a body of more than " + BODY_MOST + " bytes");
+        require(length <= BODY_MOST, "the request body is larger than " + BODY_MOST + " bytes");
         ByteBuffer body = ByteBuffer.allocate(length);
-        while (body.hasRemaining()) if (asker.read(body) < 0) throw new EOFException("the request broke off");
+        while (body.hasRemaining()) if (asker.read(body) < 0) throw new EOFException("the connection closed before the request body was complete");
         return body.array();
     }
 

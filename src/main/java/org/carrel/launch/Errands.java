@@ -54,7 +54,7 @@ public final class Errands {
         for (Launcher.Found found : launcher.scan()) running.put(found.id(), found.handle());
         for (Path note : left) {
             SessionId id = new SessionId(note.getFileName().toString());
-            log.info("errand of an earlier program ends session={}", id);
+            log.info("stopping a background job left over from the previous run of Carrel session={}", id);
             end(id, Optional.ofNullable(running.get(id)));
         }
     }
@@ -81,7 +81,7 @@ public final class Errands {
         Map<String, String> open = new HashMap<>(environment);
         open.keySet().retainAll(PROXIES);
         if (open.values().removeIf(value -> value.contains("@")))
-            log.warn("proxy with a password not used for files of apps next=\"name one without in the app's env\"");
+            log.warn("not using the HTTP proxy to download app files because its URL contains a" + " password next=\"set a proxy without a password in the app's env\"");
         return open;
     }
 
@@ -91,7 +91,7 @@ public final class Errands {
         try {
             end(id, handle);
         } catch (IOException left) {
-            log.warn("errand left something behind session={} cause=\"{}\"", id, left.toString());
+            log.warn("could not clean up after a background job session={} cause=\"{}\"", id, left.toString());
         } finally {
             if (wasInterrupted) Thread.currentThread().interrupt();
         }

@@ -100,7 +100,7 @@ public interface Launcher extends AutoCloseable {
     /// Puts another text into a file of its spec. Whoever reads it sees the one or the other, never a part.
     /// @throws IOException also when it was launched without such a file
     default void replaceFile(SessionId id, String name, String text) throws IOException {
-        throw new IOException("sessions of " + name() + " have no files of ours");
+        throw new IOException("the " + name() + " launcher does not store files for its sessions");
     }
 
     /// Its standard output and error, appended. The agent may read and truncate it; the session's user may not.

@@ -21,9 +21,9 @@ public final class MachineEngines {
                     .newInstance(rental, time);
         } catch (InvocationTargetException refused) {
             throw new IOException(
-                    "the client of EC2 refuses the pool " + rental.pool() + ": " + refused.getCause(), refused);
+                    "could not create the EC2 client for the pool " + rental.pool() + ": " + refused.getCause(), refused);
         } catch (ReflectiveOperationException | LinkageError missing) {
-            throw new IOException("the client of EC2 isn't installed: " + missing, missing);
+            throw new IOException("the EC2 client library is not installed: " + missing, missing);
         }
     }
 

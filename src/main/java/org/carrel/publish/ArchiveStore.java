@@ -119,7 +119,7 @@ public final class ArchiveStore {
 
     void requireRoom(long bytes) throws IOException, PublishRefusal {
         if (Files.getFileStore(PrivateDirectory.make(directory)).getUsableSpace() - bytes < reserveBytes)
-            throw new PublishRefusal(507, "the server's disk has no room for it; ask an administrator");
+            throw new PublishRefusal(507, "the server does not have enough disk space for the app's files; contact an administrator");
     }
 
     /// As `PublishDesk.piece`.

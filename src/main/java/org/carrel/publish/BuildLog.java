@@ -47,7 +47,7 @@ public final class BuildLog {
     public synchronized void output(String line) {
         if (characters >= CHARACTERS_MOST) return;
         add(line);
-        if (characters >= CHARACTERS_MOST) say("(More of what programs print is left out.)");
+        if (characters >= CHARACTERS_MOST) say("(The build log is too long. Further program output is omitted.)");
     }
 
     private void add(String line) {

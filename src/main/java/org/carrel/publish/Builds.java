@@ -60,12 +60,12 @@ public final class Builds implements AutoCloseable {
     Optional<String> begin(PublishedApp app, Deployment deployment) throws InterruptedException {
         AppVersion version = app.history()
                 .version(deployment.version())
-                .orElseThrow(() -> new IllegalArgumentException("no such version"));
+                .orElseThrow(() -> new IllegalArgumentException("version not found"));
         Optional<String> objection = parts.toolchain().objection(version.requirements());
         if (objection.isPresent()) return objection;
         BuildLog said = new BuildLog(app.variables().values().values());
         synchronized (this) {
-            if (running.size() >= OPEN_MOST) return Optional.of("too many builds wait there; publish again later");
+            if (running.size() >= OPEN_MOST) return Optional.of("too many builds are queued; publish again later");
             if (running.putIfAbsent(deployment.id(), said) != null) return Optional.empty();
         }
         threads.execute(() -> run(app, deployment, version, said));
@@ -95,20 +95,20 @@ public final class Builds implements AutoCloseable {
         } catch (PublishRefusal failed) {
             error = failed.sentence();
         } catch (IOException broken) {
-            error = "the build broke off on " + parts.me() + ": " + broken.getMessage() + ". Publish again";
+            error = "the build failed on " + parts.me() + ": " + broken.getMessage() + ". Publish again";
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
             error = "Carrel was stopped on " + parts.me() + " during the build. Publish again";
         } catch (RuntimeException bug) {
-            log.error("build broke app={} deployment={}", app.app(), deployment.id(), bug);
-            error = "something broke in Carrel; the log of " + parts.me() + " has more, under " + deployment.id();
+            log.error("build failed with an internal error app={} deployment={}", app.app(), deployment.id(), bug);
+            error = "an internal error occurred in Carrel; for details, search the log of " + parts.me() + " for " + deployment.id();
         }
         Deployment.Outcome outcome = new Deployment.Outcome(
                 release.isPresent() ? Deployment.State.SUCCEEDED : Deployment.State.FAILED,
                 said.shown(error.replace('\n', ' ')),
                 kept(said));
         log.info(
-                "build ended app={} version={} deployment={} outcome={} took_ms={}",
+                "build finished app={} version={} deployment={} outcome={} took_ms={}",
                 app.app(),
                 version.number(),
                 deployment.id(),
@@ -134,9 +134,9 @@ public final class Builds implements AutoCloseable {
                 .findFirst()
                 .orElse(Instant.EPOCH);
         for (String name : app.variables().removedSince(before)) said.say("The variable " + name + " was removed.");
-        if (turns.availablePermits() == 0) said.say("Waiting for other builds on this machine.");
+        if (turns.availablePermits() == 0) said.say("Waiting for other builds on this server to finish.");
         if (!turns.tryAcquire(most.toMillis(), TimeUnit.MILLISECONDS))
-            throw new PublishRefusal(503, "other builds took all the time; publish again later");
+            throw new PublishRefusal(503, "the build timed out while waiting for other builds to finish; publish again later");
         Release release;
         try {
             parts.others().fetch(version.bundle(), parts.archives());
@@ -145,7 +145,7 @@ public final class Builds implements AutoCloseable {
         } finally {
             turns.release();
         }
-        said.say("Starting it once, to see that it answers.");
+        said.say("Starting the app once to check that it responds.");
         parts.trial().run(app, deployment, release, said);
         new ReleaseSpread(parts.others(), parts.time()).run(release, said);
         return release;
@@ -156,7 +156,7 @@ public final class Builds implements AutoCloseable {
             return Optional.of(
                     parts.archives().put(String.join("\n", said.all()).getBytes(StandardCharsets.UTF_8)));
         } catch (IOException full) {
-            log.warn("the log of a build is lost cause=\"{}\"", full.toString());
+            log.warn("could not save the build log cause=\"{}\"", full.toString());
             return Optional.empty();
         }
     }

@@ -57,14 +57,14 @@ final class BundleArchive {
         List<byte[]> manifests = new ArrayList<>();
         BundleArchive reading = new BundleArchive(mostBytes, (path, entry, content) -> {
             if (!path.equals(MANIFEST) || entry.isDirectory()) return;
-            if (entry.getSize() > MANIFEST_MOST) throw new PublishRefusal(413, MANIFEST + " may have 8 MiB");
+            if (entry.getSize() > MANIFEST_MOST) throw new PublishRefusal(413, MANIFEST + " is larger than the limit of 8 MiB");
             manifests.clear();
             manifests.add(content.readAllBytes());
         });
         try {
             reading.read(archive);
         } catch (IOException | IllegalArgumentException damaged) {
-            throw new PublishRefusal(400, "the bundle is no whole tar.gz archive; publish again");
+            throw new PublishRefusal(400, "the uploaded bundle is not a complete tar.gz archive; publish again");
         }
         return new Content(reading.bytes, manifests.stream().findFirst());
     }
@@ -107,15 +107,15 @@ final class BundleArchive {
     private String admit(TarArchiveEntry entry) throws PublishRefusal {
         String name = entry.getName();
         if (entry.isSymbolicLink() || entry.isLink())
-            throw refusal(name, "is a link; put the file itself in its place");
-        if (!entry.isDirectory() && !isPlain(entry)) throw refusal(name, "is neither a plain file nor a directory");
+            throw refusal(name, "is a link; replace the link with the file itself");
+        if (!entry.isDirectory() && !isPlain(entry)) throw refusal(name, "is not a regular file or a directory");
         List<String> parts = Stream.of(name.split("/"))
                 .filter(part -> !part.isEmpty() && !part.equals("."))
                 .toList();
         if (name.startsWith("/") || parts.contains("..") || parts.isEmpty() && !entry.isDirectory())
-            throw refusal(name, "lies outside the app's directory; move it there");
+            throw refusal(name, "is outside the app's directory; move it into that directory");
         if (name.length() > NAME_MOST || parts.size() > DEPTH_MOST || name.indexOf('\0') >= 0)
-            throw refusal(name, "has too long a path, or one that no file can have");
+            throw refusal(name, "has a path that is too long or invalid");
         count(parts);
         if (entry.getSize() > mostBytes - bytes) throw tooLarge(mostBytes);
         bytes += entry.getSize();
@@ -136,14 +136,13 @@ final class BundleArchive {
         before = parts;
         if (entries > ENTRIES_MOST)
             throw new PublishRefusal(
-                    413, "the archive has more than 100,000 files; leave out what the app doesn't need");
+                    413, "the archive contains more than 100,000 files; remove the files that the app does not need");
     }
 
     static PublishRefusal tooLarge(long mostBytes) {
         return new PublishRefusal(
                 413,
-                "the files take more than " + (mostBytes >> 20) + " MiB; leave out what the app doesn't need, or ask an"
-                        + " administrator to raise publishing.size");
+                "the app's files are larger than " + (mostBytes >> 20) + " MiB; remove the files that the app does not need, or" + " ask an administrator to raise publishing.size");
     }
 
     private static PublishRefusal refusal(String name, String why) {
@@ -168,7 +167,7 @@ final class BundleArchive {
 
         @Override
         public int read(byte[] into, int offset, int length) throws IOException {
-            if (left <= 0) throw new IOException("a header of the archive is too long");
+            if (left <= 0) throw new IOException("the archive contains a tar header that is too long");
             int read = from.read(into, offset, length);
             left -= Math.max(read, 0);
             return read;

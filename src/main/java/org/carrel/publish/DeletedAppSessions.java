@@ -14,6 +14,6 @@ public record DeletedAppSessions(PublishedCatalog catalog, Views views, Sessions
     public void run() throws InterruptedException {
         for (Session session : views.current().sessions().values())
             if (session.state().isLive() && catalog.isOfDeleted(session))
-                sessions.stop(session.id(), End.Stopped.saying("its owners", "the app was deleted"));
+                sessions.stop(session.id(), End.Stopped.saying("the app's owners", "the app was deleted"));
     }
 }

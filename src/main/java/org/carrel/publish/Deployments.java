@@ -93,15 +93,15 @@ public final class Deployments implements AutoCloseable {
                 Optional<String> objection = others().at(builder).build(app, deployment);
                 if (objection.isEmpty()) return deployment;
                 if (objections.stream().noneMatch(it -> it.endsWith(objection.get())))
-                    objections.addFirst("on " + builder + " " + objection.get());
+                    objections.addFirst("on " + builder + ", " + objection.get());
             } catch (IOException unheard) {
-                objections.add(builder + " doesn't answer, or has an older Carrel");
+                objections.add(builder + " is not responding or runs an older version of Carrel");
             }
         }
         String why = objections.isEmpty()
-                ? "none takes new sessions now; ask an administrator"
+                ? "no server is accepting new sessions right now; contact an administrator"
                 : objections.stream().limit(NAMED_MOST).collect(Collectors.joining("; "));
-        return made.apply(Optional.empty(), outcome(Deployment.State.FAILED, "no machine can build it: " + why));
+        return made.apply(Optional.empty(), outcome(Deployment.State.FAILED, "no server can build the app: " + why));
     }
 
     /// This one first: it is likely to have the bundle.
@@ -126,7 +126,7 @@ public final class Deployments implements AutoCloseable {
                 while (now(app, deployment).filter(Deployment::runs).isPresent())
                     look(app, deployment, Integer.MAX_VALUE, PublishDesk.WAIT_MOST, false);
             } catch (PublishRefusal unwritten) {
-                log.warn("deployment not followed id={} cause=\"{}\"", deployment.id(), unwritten.sentence());
+                log.warn("could not track the deployment's progress id={} cause=\"{}\"", deployment.id(), unwritten.sentence());
             } catch (InterruptedException closing) {
                 Thread.currentThread().interrupt();
             } finally {
@@ -171,12 +171,12 @@ public final class Deployments implements AutoCloseable {
             silentSince.remove(deployment.id());
         } catch (IOException unheard) {
             if (isOver(deployment, builder, isClient))
-                giveUp(app, deployment, "the machine " + builder + " fell silent during the build", isClient);
+                giveUp(app, deployment, "the server " + builder + " stopped responding during the build", isClient);
             else Thread.sleep(PAUSE);
             return List.of();
         }
         if (status.isEmpty())
-            giveUp(app, deployment, "Carrel was started anew on " + builder + " during the build", isClient);
+            giveUp(app, deployment, "Carrel was restarted on " + builder + " during the build", isClient);
         else if (status.get().outcome().state() != Deployment.State.RUNNING)
             end(app, deployment, status.get().outcome(), status.get().release());
         return status.map(PublishDesk.BuildStatus::lines).orElse(List.of());
@@ -221,17 +221,17 @@ public final class Deployments implements AutoCloseable {
             others().fetch(kept, parts.archives());
             return Files.readString(parts.archives().path(kept)).lines().toList();
         } catch (IOException gone) {
-            return List.of("(The log of this build is on a machine that doesn't answer.)");
+            return List.of("(The log of this build is stored on a server that is not responding.)");
         }
     }
 
     private static String lastWord(PublishedApp app, Deployment deployment) {
         Optional<AppVersion> live = app.history().live();
-        String stays = live.map(it -> "Version " + it.number() + " stays live.").orElse("No version is live.");
+        String stays = live.map(it -> "Version " + it.number() + " is still live.").orElse("No version is live.");
         Optional<AppVersion> version = app.history().version(deployment.version());
         if (!deployment.succeeded() || version.isEmpty()) return stays;
         String which = "Version " + version.get().number();
-        return version.equals(live) ? which + " is live." : which + " is ready for a preview. " + stays;
+        return version.equals(live) ? which + " is live." : which + " is ready to preview. " + stays;
     }
 
     private OtherDesks others() {

@@ -35,7 +35,7 @@ public final class OtherDesks {
     private final Duration tellPatience;
     private volatile Supplier<View> view = () -> View.EMPTY;
     private volatile Nodes nodes = name -> {
-        throw new IOException("this node has just started");
+        throw new IOException("this node is still starting");
     };
 
     public OtherDesks() {
@@ -94,7 +94,7 @@ public final class OtherDesks {
         try {
             at(node).learn(app);
         } catch (IOException unheard) {
-            log.info("published app not told node={} app={} cause=\"{}\"", node, app.app(), unheard.getMessage());
+            log.info("could not send the published app's changes to another node node={} app={} cause=\"{}\"", node, app.app(), unheard.getMessage());
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         }
@@ -102,7 +102,7 @@ public final class OtherDesks {
 
     /// Gets an archive from whoever has it, where it isn't here.
     void fetch(Digest digest, ArchiveStore into) throws IOException, InterruptedException {
-        String why = "no machine that answers has them";
+        String why = "no reachable server has the files";
         for (OtherNode node : answering()) {
             if (into.has(digest)) return;
             try {
@@ -110,16 +110,16 @@ public final class OtherDesks {
                 Optional<byte[]> first = desk.piece(digest, 0);
                 if (first.isPresent()
                         && !into.copy(new Pieces(desk, digest, first.get())).equals(digest))
-                    why = "those of " + node.name() + " are damaged";
+                    why = "the files on " + node.name() + " are corrupt";
             } catch (InterruptedIOException closing) {
-                throw new InterruptedException("while an archive was fetched");
+                throw new InterruptedException("interrupted while downloading an archive");
             } catch (IOException unheard) {
-                log.info("archive not fetched node={} cause=\"{}\"", node.name(), unheard.getMessage());
+                log.info("could not download an archive from another node node={} cause=\"{}\"", node.name(), unheard.getMessage());
             } catch (PublishRefusal refused) {
                 why = refused.sentence();
             }
         }
-        if (!into.has(digest)) throw new IOException("its files can't be fetched: " + why);
+        if (!into.has(digest)) throw new IOException("could not download the app's files: " + why);
     }
 
     /// An archive of another node, read piece by piece.
@@ -145,7 +145,7 @@ public final class OtherDesks {
         private InputStream present() throws IOException {
             try {
                 if (piece.available() == 0 && !isLast)
-                    piece = take(desk.piece(digest, fetched).orElseThrow(() -> new IOException("it is gone there")));
+                    piece = take(desk.piece(digest, fetched).orElseThrow(() -> new IOException("the archive no longer exists on the other node")));
                 return piece;
             } catch (InterruptedException closing) {
                 throw new InterruptedIOException();

@@ -79,8 +79,8 @@ public final class PublishedApps implements Publishing {
                 .sorted()
                 .findFirst()
                 .map(group -> "add you to the group " + group)
-                .orElse("name you in publishing.users");
-        throw new PublishRefusal(403, who.user() + " may not publish here; ask an administrator to " + how);
+                .orElse("add you to publishing.users");
+        throw new PublishRefusal(403, who.user() + " does not have permission to publish apps; ask an administrator to " + how);
     }
 
     @Override
@@ -104,7 +104,7 @@ public final class PublishedApps implements Publishing {
     public PublishedApp find(Principal who, String name) throws PublishRefusal {
         return parts.shared()
                 .awaited(() -> named(managed(who), name))
-                .orElseThrow(() -> new PublishRefusal(404, "there is no such app, or you aren't among its owners"));
+                .orElseThrow(() -> new PublishRefusal(404, "the app does not exist, or you are not one of its owners"));
     }
 
     private static Optional<PublishedApp> named(List<PublishedApp> apps, String name) {
@@ -133,12 +133,12 @@ public final class PublishedApps implements Publishing {
     private PublishedApp owned(Asker asker, String name) throws PublishRefusal {
         PublishedApp app = changeable(asker, name);
         if (app.owners().contains(asker.who().user())) return app;
-        throw new PublishRefusal(403, "only its owners may do that; the app's page can make you one");
+        throw new PublishRefusal(403, "only the app's owners can do this; you can add yourself as an owner on the app's page");
     }
 
     private void requireHeard() throws PublishRefusal {
         if (!parts.isHeard().getAsBoolean())
-            throw new PublishRefusal(409, "this machine serves no users; publish to one that does");
+            throw new PublishRefusal(409, "this server only runs sessions and does not accept" + " uploads; publish to a server that hosts the portal");
     }
 
     @Override
@@ -151,10 +151,10 @@ public final class PublishedApps implements Publishing {
             List<PublishedApp> all = book.all();
             if (all.stream().filter(app -> app.publisher().equals(publisher)).count() >= MOST_OF_ONE)
                 throw new PublishRefusal(
-                        409, "you have published " + MOST_OF_ONE + " apps; delete one that nobody needs");
+                        409, "you have reached the limit of " + MOST_OF_ONE + " published apps; delete an app that is no longer needed");
             if (all.size() >= MOST)
                 throw new PublishRefusal(
-                        409, "there are " + MOST + " published apps; ask an administrator to delete some");
+                        409, "the cluster has reached the limit of " + MOST + " published apps; ask an administrator to delete unused apps");
             String guid = UUID.randomUUID().toString();
             PublishedApp app = PublishedApp.of(guid, newId(), publisher, names(guid, publisher, name, title), now());
             made = parts.shared().change(app, known -> known);
@@ -168,7 +168,7 @@ public final class PublishedApps implements Publishing {
                 && book.all().stream()
                         .filter(app -> !app.guid().equals(guid) && app.owners().contains(asker))
                         .anyMatch(app -> app.names().value().name().equals(name)))
-            throw new PublishRefusal(409, "you have an app of this name; publish to that one, or choose another name");
+            throw new PublishRefusal(409, "you already have an app with this name; publish to" + " the existing app, or choose a different name");
         try {
             return AppNames.of(name, title, parts.catalog().taken(guid, asker));
         } catch (IllegalArgumentException senseless) {
@@ -241,7 +241,7 @@ public final class PublishedApps implements Publishing {
     @Override
     public PublishedApp trust(Asker asker, String app, boolean trusted) throws PublishRefusal, InterruptedException {
         PublishedApp found = changeable(asker, app);
-        if (!asker.who().isAdmin()) throw new PublishRefusal(403, "only an administrator can trust an app");
+        if (!asker.who().isAdmin()) throw new PublishRefusal(403, "only an administrator can mark an app as trusted");
         PublishedApp changed = parts.shared().change(found, known -> known.trusting(trusted, now()));
         note(asker, Audit.What.PUBLISHED_CHANGED, changed, "trusted", trusted);
         return changed;
@@ -294,7 +294,7 @@ public final class PublishedApps implements Publishing {
         return parts.toolchain()
                 .inspect(BundleArchive.check(bundle, mostBytes())
                         .manifest()
-                        .orElseThrow(() -> new PublishRefusal(400, "the bundle has no manifest.json at its top")));
+                        .orElseThrow(() -> new PublishRefusal(400, "the bundle has no manifest.json in its top-level directory")));
     }
 
     @Override
@@ -310,7 +310,7 @@ public final class PublishedApps implements Publishing {
                         ? found.history().version(version.getAsInt())
                         : found.history().versions().stream().findFirst())
                 .orElseThrow(() -> new PublishRefusal(
-                        404, "the app has no such version; the newest " + VersionHistory.VERSIONS_KEPT + " are kept"));
+                        404, "this version of the app does not exist; only the newest " + VersionHistory.VERSIONS_KEPT + " versions are kept"));
         if (!parts.catalog().hasItsName(found)) found = parts.shared().change(found, this::readdressed);
         Deployment deployment =
                 parts.deployments().begin(found, wanted, asker.who().person(), activates);
@@ -345,7 +345,7 @@ public final class PublishedApps implements Publishing {
                 .awaited(() -> managed(who).stream()
                         .filter(it -> it.history().deployment(id).isPresent())
                         .findFirst())
-                .orElseThrow(() -> new PublishRefusal(404, "there is no such deployment, or its app was deleted"));
+                .orElseThrow(() -> new PublishRefusal(404, "the deployment does not exist, or its app was deleted"));
         return parts.deployments()
                 .task(app, app.history().deployment(id).orElseThrow(), Math.max(first, 0), bounded, isClient);
     }

@@ -59,7 +59,7 @@ public final class PublishedBook {
                 } catch (IOException broken) {
                     // the parser's own words may quote a secret
                     log.warn(
-                            "a published app can't be read and is left out file={} cause={}",
+                            "could not read the record of a published app, skipping the app file={} cause={}",
                             file,
                             broken.getClass().getSimpleName());
                 }

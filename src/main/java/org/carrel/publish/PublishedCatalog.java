@@ -199,14 +199,14 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
         if (!PREVIEW.matcher(key.name()).matches()) return usual(app).map(release -> here(app, release));
         if (!app.owners().contains(key.owner())
                 && !parts.groups().apply(key.owner()).contains(Audience.ADMINISTRATORS))
-            return hindered(key, "only its owners may choose a version; open the app from the portal");
+            return hindered(key, "only the app's owners can choose a version; open the app from the portal");
         return app.history()
                 .built()
                 .filter(it -> it.previewName().equals(key.name()))
                 .findFirst()
                 .flatMap(AppVersion::release)
                 .map(release -> here(app, release))
-                .or(() -> hindered(key, "there is no such version, or it wasn't built; the app's page lists them"));
+                .or(() -> hindered(key, "this version does not exist or was not built; see" + " the app's page for the available versions"));
     }
 
     private Entry here(PublishedApp app, Release release) {

@@ -94,7 +94,7 @@ public final class ReleaseKeeper implements Troubles, AutoCloseable {
                     continue;
                 }
             } catch (IOException | RuntimeException broken) {
-                if (!threads.isShutdown()) log.error("published apps could not be looked after", broken);
+                if (!threads.isShutdown()) log.error("could not update the files of published apps on this node", broken);
             }
             book.awaitAfter(position, isWhole ? SWEEP_EVERY : AGAIN_AFTER);
         }
@@ -125,7 +125,7 @@ public final class ReleaseKeeper implements Troubles, AutoCloseable {
         try {
             return await(new Wanted(release, unpacked), AGAIN_AFTER)
                     ? Optional.empty()
-                    : Optional.of("its files are still being fetched");
+                    : Optional.of("the app's files are still being downloaded");
         } catch (IOException lacks) {
             return Optional.of(String.valueOf(lacks.getMessage()));
         }
@@ -199,8 +199,8 @@ public final class ReleaseKeeper implements Troubles, AutoCloseable {
                         .limit(MOST)
                         .map(it -> new Trouble(
                                 "source",
-                                "the published app " + it.getKey() + " doesn't run on this machine: " + it.getValue(),
-                                "it runs on machines that have what it needs; this one tries again by itself"))
+                                "the published app " + it.getKey() + " cannot run on this node: " + it.getValue(),
+                                "the app still runs on nodes that meet its requirements; this node retries automatically"))
                         .toList();
     }
 

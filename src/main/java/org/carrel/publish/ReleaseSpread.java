@@ -22,7 +22,7 @@ record ReleaseSpread(OtherDesks others, InstantSource time) {
     void run(Release release, BuildLog log) throws InterruptedException {
         List<OtherNode> nodes = others.answering();
         if (nodes.isEmpty()) return;
-        log.say("Copying it to the other machines.");
+        log.say("Copying the new version to the other servers.");
         BlockingQueue<Boolean> answers = new LinkedBlockingQueue<>();
         List<Thread> asking = nodes.stream()
                 .map(node ->
@@ -41,7 +41,7 @@ record ReleaseSpread(OtherDesks others, InstantSource time) {
         } finally {
             asking.forEach(Thread::interrupt);
         }
-        if (!isHeld) log.say("No other machine has it yet. They fetch it as soon as they can.");
+        if (!isHeld) log.say("No other server has the new version yet. The other" + " servers will download it as soon as they can.");
     }
 
     private boolean holds(NodeName node, Release release) {

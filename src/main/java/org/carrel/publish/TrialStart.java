@@ -32,7 +32,7 @@ public record TrialStart(PublishedCatalog catalog, Agent agent, Sessions session
     private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
     /// for room on a machine that is full
     private static final Duration ROOM_PATIENCE = Duration.ofMinutes(5);
-    private static final End OVER = new End.Stopped("the trial of a new version");
+    private static final End OVER = new End.Stopped("the startup check of a new version");
     private static final int LINES_MOST = 200;
     private static final Pattern TELLING = Pattern.compile("^\\s*(Error|\\S*(Error|Exception)\\b)");
     /// R quotes the line that it can't parse, and the mark in it is invisible.
@@ -88,19 +88,19 @@ public record TrialStart(PublishedCatalog catalog, Agent agent, Sessions session
                     return session.id();
                 }
                 case Begun.Impossible(var reason) -> throw untried(reason);
-                case Begun.Draining() -> throw untried("the machine that built it is being drained");
+                case Begun.Draining() -> throw untried("the server that built the app is being drained");
                 case Begun.Full(var shortage, var _) -> why = shortage;
-                case Begun.Waiting _, Begun.Limited _ -> why = "there is no room";
+                case Begun.Waiting _, Begun.Limited _ -> why = "the server has no free capacity";
             }
             if (time.instant().isAfter(until)) throw untried(why);
-            if (attempt == 0) log.say("Waiting for room to try it: " + why);
+            if (attempt == 0) log.say("Waiting for free capacity to test the app: " + why);
             Thread.sleep(LOOK_EVERY);
         }
     }
 
     private static PublishRefusal untried(String why) {
         return new PublishRefusal(
-                503, "it could not be tried: " + why + ". Publish again later; what is installed is kept");
+                503, "could not test whether the app starts: " + why + ". Publish again later; the installed packages are kept");
     }
 
     /// A start has a deadline of its own.
@@ -114,14 +114,14 @@ public record TrialStart(PublishedCatalog catalog, Agent agent, Sessions session
                     throw failed(id, progress.get().end().get(), log);
             }
         }
-        throw untried("its session was lost");
+        throw untried("the test session was lost");
     }
 
     private PublishRefusal failed(SessionId id, End end, BuildLog log) throws InterruptedException {
         List<String> lines = sessions.log(id, LINES_MOST);
         if (lines.isEmpty() && end instanceof End.Failed failed) lines = failed.lastLines();
         lines.forEach(log::output);
-        return new PublishRefusal(400, "the app doesn't start: " + cause(lines).orElse(end.sentence()));
+        return new PublishRefusal(400, "the app failed to start: " + cause(lines).orElse(end.sentence()));
     }
 
     /// As R and Python say it: the last error, with the lines that R indents below it.
@@ -129,7 +129,7 @@ public record TrialStart(PublishedCatalog catalog, Agent agent, Sessions session
         Matcher marked = BYTE_ORDER_MARK.matcher(String.join("\n", lines));
         if (marked.find())
             return Optional.of(marked.group(1)
-                    + " begins with a byte order mark, which R can't read here; save it as UTF-8 without BOM");
+                    + " starts with a byte order mark (BOM), which R on this" + " server cannot read; save the file as UTF-8 without BOM");
         for (int i = lines.size() - 1; i >= 0; i--)
             if (TELLING.matcher(lines.get(i)).find())
                 return Optional.of(Stream.concat(

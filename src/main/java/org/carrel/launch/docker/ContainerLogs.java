@@ -55,7 +55,7 @@ final class ContainerLogs {
             } catch (DockerApi.Refused goneOrSilent) {
                 return known;
             } catch (IOException e) {
-                log.warn("log not brought up to date session={} cause={}", id, e.toString());
+                log.warn("could not update the session log from the container session={} cause={}", id, e.toString());
                 return known;
             }
         });
@@ -95,9 +95,9 @@ final class ContainerLogs {
             if (stream < 0) return mark;
             in.skipNBytes(3);
             int length = in.readInt();
-            if (length < 0 || length > FRAME_MOST) throw new IOException("a piece of " + length + " bytes");
+            if (length < 0 || length > FRAME_MOST) throw new IOException("the container engine sent a log frame with an invalid length of " + length + " bytes");
             byte[] piece = in.readNBytes(length);
-            if (piece.length < length) throw new EOFException("a piece broke off");
+            if (piece.length < length) throw new EOFException("the container's log stream ended in the middle of a frame");
             if (stream == OF_THE_ENGINE) {
                 if (!mark.isBroken()) out.write(piece);
                 mark = new Mark(mark.last(), mark.pieces(), true);
@@ -116,7 +116,7 @@ final class ContainerLogs {
         try {
             return Instant.parse(text);
         } catch (DateTimeParseException none) {
-            throw new IOException("a piece begins with no time", none);
+            throw new IOException("the container engine sent a log frame without a timestamp", none);
         }
     }
 }

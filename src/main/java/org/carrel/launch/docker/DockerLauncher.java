@@ -46,15 +46,14 @@ public final class DockerLauncher implements Launcher {
     private static final Duration LIST_AGE = Duration.ofMillis(200);
 
     private static final String ROOTLESS =
-            "this node runs no containers: its engine is rootless, so sessions in it can't be their own users; let"
-                    + " node.docker.socket name one that root has started";
+            "this node cannot run containers because its container engine is" + " rootless, which prevents sessions from running as separate users; set" + " node.docker.socket to the socket of an engine that runs as root";
     /// From here on what is mounted below a read-only mount is read-only too.
     /// Source: Engine API, "Version history", v1.44
     private static final Version ALL_BELOW = Version.parse("1.44");
 
     /// 007, as for every session: the socket is for its user and the gateway.
     private static final String UMASK = """
-            umask 7; exec {$ARGV[0]} @ARGV; print STDERR "there is no program $ARGV[0] in the image (or it may not be run)\n"; exit 127""";
+            umask 7; exec {$ARGV[0]} @ARGV; print STDERR "the program $ARGV[0] was not found in the image or is not executable\n"; exit 127""";
 
     /// For an account of the machine, whose files a group may not share: the socket alone is opened to the gateway, by
     /// a
@@ -62,7 +61,7 @@ public final class DockerLauncher implements Launcher {
     private static final String OPENED = """
             umask 18; my $socket=shift; my $one=fork();
             if(defined $one && !$one){ fork() and exit; for(1..3000){ if(-S $socket){ chmod 0775,$socket; last } select undef,undef,undef,0.2 } exit }
-            waitpid $one,0 if $one; exec {$ARGV[0]} @ARGV; print STDERR "there is no program $ARGV[0] in the image (or it may not be run)\\n"; exit 127""";
+            waitpid $one,0 if $one; exec {$ARGV[0]} @ARGV; print STDERR "the program $ARGV[0] was not found in the image or is not executable\\n"; exit 127""";
 
     private final Boxes boxes;
     private final DockerApi engine;
@@ -103,7 +102,7 @@ public final class DockerLauncher implements Launcher {
             Container container = app.launching().container().orElseThrow();
             return images.obstacle(container);
         } catch (IOException without) {
-            return Optional.of("this node runs no containers: " + without.getMessage());
+            return Optional.of("this node cannot run containers: " + without.getMessage());
         }
     }
 
@@ -130,11 +129,11 @@ public final class DockerLauncher implements Launcher {
     @Override
     public Handle launch(LaunchSpec spec) throws LaunchException, InterruptedException {
         Container container =
-                spec.container().orElseThrow(() -> new LaunchException("it names no image to be started from"));
+                spec.container().orElseThrow(() -> new LaunchException("the app's settings do not specify a container image"));
         if (!(spec.endpoint() instanceof Endpoint.Unix(var socket))
                 || !boxes.sockets(spec.id()).equals(Path.of(socket).getParent()))
             throw new LaunchException(
-                    "a container listens on a socket in " + boxes.sockets(spec.id()) + ", not on " + spec.endpoint());
+                    "a container must listen on a socket in " + boxes.sockets(spec.id()) + ", not on " + spec.endpoint());
         long began = System.nanoTime();
         JsonNode image = images.present(container);
         Map<String, String> named = users.of(image.path("Id").asText(), mark());
@@ -150,10 +149,10 @@ public final class DockerLauncher implements Launcher {
         } catch (IOException e) {
             // it may run: whoever has its handle ends it as any other, or sees it answer after all
             if (!discard(spec.id())) return handle(spec.id());
-            throw new LaunchException("the container engine can't start it: " + e.getMessage(), e);
+            throw new LaunchException("the container engine could not start the container: " + e.getMessage(), e);
         } catch (IllegalArgumentException e) {
             discard(spec.id());
-            throw new LaunchException("this app can't be started in a container: " + e.getMessage(), e);
+            throw new LaunchException("the app cannot be started in a container: " + e.getMessage(), e);
         }
         log.info(
                 "container started session={} user={} image={} uid={} took_ms={}",
@@ -202,7 +201,7 @@ public final class DockerLauncher implements Launcher {
         if (command.isEmpty()) image.path("Cmd").forEach(word -> command.add(word.asText()));
         if (command.isEmpty() && image.path("Entrypoint").isEmpty())
             throw new IllegalArgumentException(
-                    "its image " + container.image() + " has no command, and none was given");
+                    "the image " + container.image() + " has no default command, and the app's settings do not specify a command");
         Map<String, String> labels = new HashMap<>(container.labels());
         labels.putAll(spec.labels()); // who a session is for is not the app's to say
         return new Contained(
@@ -231,7 +230,7 @@ public final class DockerLauncher implements Launcher {
                 Version.parse(engine.get("/version").path("ApiVersion").asText("1"));
         if (version.compareTo(ALL_BELOW) >= 0) return;
         log.warn(
-                "read-only volume isn't so where others are mounted below it, with an engine before 25 volume={} others={}",
+                "file systems mounted inside a read-only volume stay writable" + " with Docker Engine older than 25 volume={} others={}",
                 mount.source(),
                 below);
     }
@@ -284,13 +283,13 @@ public final class DockerLauncher implements Launcher {
         try {
             remove(id);
         } catch (IOException e) {
-            log.warn("container that didn't start in time may be there session={} cause={}", id, e.toString());
+            log.warn("could not remove a container that failed to start session={} cause={}", id, e.toString());
             return false;
         }
         try {
             boxes.forget(id);
         } catch (IOException e) {
-            log.warn("directories of a container that didn't start are left session={} cause={}", id, e.toString());
+            log.warn("could not remove the directories of a container that failed to start session={} cause={}", id, e.toString());
         }
         return true;
     }
@@ -326,7 +325,7 @@ public final class DockerLauncher implements Launcher {
 
     @Override
     public String isolation() {
-        return "each session has a container of its own, and runs in it as its user";
+        return "each session runs in its own container, as the user who owns the session";
     }
 
     /// While the engine is silent nothing is known to have ended, and containers may outlive it.
@@ -343,7 +342,7 @@ public final class DockerLauncher implements Launcher {
                     : new Life.Exited(state.path("ExitCode").asInt());
         } catch (IOException silent) {
             if (!isSilent)
-                log.warn("container engine silent, its sessions are taken to run cause={}", silent.toString());
+                log.warn("container engine is not responding, assuming that its sessions are still running cause={}", silent.toString());
             isSilent = true;
             return new Life.Alive();
         }
@@ -351,7 +350,7 @@ public final class DockerLauncher implements Launcher {
 
     private static SessionId id(Handle handle) {
         if (!handle.launcher().equals(NAME) || handle.version() != VERSION)
-            throw new IllegalArgumentException("not a handle of launcher " + NAME + ": " + handle.launcher());
+            throw new IllegalArgumentException("expected a session handle of the " + NAME + " launcher, but got one of " + handle.launcher());
         return new SessionId(handle.fields().getOrDefault("session", ""));
     }
 
@@ -368,7 +367,7 @@ public final class DockerLauncher implements Launcher {
             if (isOurs(one)) now.put(id(one), one.path("State").asText());
         listed = now;
         listedAt = asked;
-        if (isSilent) log.info("container engine answers again containers={}", now.size());
+        if (isSilent) log.info("container engine is responding again containers={}", now.size());
         isSilent = false;
         return now;
     }
@@ -398,7 +397,7 @@ public final class DockerLauncher implements Launcher {
                     .map(id -> new Found(id, handle(id)))
                     .toList();
         } catch (IOException without) {
-            log.info("no containers are looked for cause=\"{}\"", without.toString());
+            log.info("skipped the search for running containers cause=\"{}\"", without.toString());
             return List.of();
         }
     }
@@ -442,7 +441,7 @@ public final class DockerLauncher implements Launcher {
 
     @Override
     public void clean(SessionId id, Handle handle) throws IOException {
-        if (!id(handle).equals(id)) throw new IOException("the handle of " + id(handle) + " is not of " + id);
+        if (!id(handle).equals(id)) throw new IOException("the handle belongs to session " + id(handle) + ", not to session " + id);
         log(id);
         remove(id);
         boxes.empty(id);
@@ -451,7 +450,7 @@ public final class DockerLauncher implements Launcher {
     @Override
     public void forget(SessionId id) throws IOException {
         forgetList();
-        if (isRunning(id)) throw new IOException("session " + id + " still runs");
+        if (isRunning(id)) throw new IOException("session " + id + " is still running");
         remove(id);
         boxes.forget(id);
         logs.forget(id);

@@ -34,8 +34,7 @@ final class Images {
     }
 
     private static String missing(String image) {
-        return "there is no image " + image + " here, and it isn't to be fetched: docker pull " + image
-                + ", or let the app say pull: missing";
+        return "the image " + image + " is not on this node, and the app's settings do not allow pulling it; run docker pull " + image + ", or set pull: missing for the app";
     }
 
     private Optional<JsonNode> find(String image) throws IOException {
@@ -63,7 +62,7 @@ final class Images {
     }
 
     private static LaunchException unavailable(String image, IOException why) {
-        return new LaunchException("the image " + image + " can't be had: " + why.getMessage(), why);
+        return new LaunchException("could not pull the image " + image + ": " + why.getMessage(), why);
     }
 
     void prepare(Container container, Fetched told) throws LaunchException, InterruptedException {
@@ -72,7 +71,7 @@ final class Images {
             if (container.pull() == Pull.ALWAYS
                     || container.pull() == Pull.MISSING && find(image).isEmpty()) fetch(image, told);
         } catch (IOException e) {
-            if (Thread.interrupted()) throw new InterruptedException("no longer wanted");
+            if (Thread.interrupted()) throw new InterruptedException("the image pull was canceled");
             throw unavailable(image, e);
         }
     }

@@ -43,7 +43,7 @@ record Perl(List<Mount> mounts, List<String> command) {
                 }
             }
         }
-        if (loader.equals(program)) throw new IOException("the loader of " + program + " isn't known");
+        if (loader.equals(program)) throw new IOException("could not find the dynamic loader of " + program);
         libraries.removeIf(library -> modules.stream().anyMatch(library::startsWith)); // found by their modules
         List<Mount> mounts = new ArrayList<>();
         List<String> command = new ArrayList<>(List.of(lend(mounts, loader, "loader"), "--library-path"));
@@ -62,18 +62,18 @@ record Perl(List<Mount> mounts, List<String> command) {
 
     private static List<String> ask(Path perl) throws IOException {
         if (!Files.isExecutable(perl))
-            throw new IOException("containers are started by Perl: apt-get install perl-base");
+            throw new IOException("Carrel needs Perl to start containers; run: apt-get install perl-base");
         ProcessBuilder builder = new ProcessBuilder(perl.toString(), "-e", ASK).redirectErrorStream(true);
         builder.environment().clear();
         Process process = builder.start();
         try (var said = process.getInputStream()) {
             String text = new String(said.readNBytes(64 * 1024), StandardCharsets.UTF_8);
             if (!process.waitFor(PATIENCE) || process.exitValue() != 0)
-                throw new IOException("Perl can't say what it is made of: " + text.strip());
+                throw new IOException("could not list the modules and libraries that Perl needs: " + text.strip());
             return text.lines().filter(line -> line.matches("[pml] /.+")).toList();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while asking Perl", e);
+            throw new IOException("interrupted while waiting for Perl", e);
         } finally {
             process.destroyForcibly();
         }

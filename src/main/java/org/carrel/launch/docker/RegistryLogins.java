@@ -59,7 +59,7 @@ record RegistryLogins(Path file, String programs) {
         } catch (IOException | IllegalArgumentException none) {
             return new Login(
                     Optional.empty(),
-                    Optional.of("no login for " + registry + " was had from " + file + ": " + none.getMessage()));
+                    Optional.of("could not get the credentials for the registry " + registry + " from " + file + ": " + none.getMessage()));
         }
     }
 
@@ -75,8 +75,7 @@ record RegistryLogins(Path file, String programs) {
             return Files.readAllBytes(file);
         } catch (IOException unreadable) {
             throw new IOException(
-                    "the login for registries can't be read (" + unreadable
-                            + "); node.docker.login must name a file that the user that Carrel runs as can read",
+                    "could not read the registry credentials (" + unreadable + "); set node.docker.login to a file that Carrel's system user can read",
                     unreadable);
         }
     }
@@ -105,7 +104,7 @@ record RegistryLogins(Path file, String programs) {
         String auth = kept.path("auth").asText();
         if (!auth.isEmpty()) {
             String[] pair = new String(Base64.getDecoder().decode(auth), StandardCharsets.UTF_8).split(":", 2);
-            if (pair.length < 2) throw new IOException("its auth isn't NAME:PASSWORD");
+            if (pair.length < 2) throw new IOException("the auth value is not in the form NAME:PASSWORD");
             name = pair[0];
             password = pair[1];
         }
@@ -127,13 +126,13 @@ record RegistryLogins(Path file, String programs) {
 
     /// `docker-credential-NAME get`, with the registry on its standard input.
     private JsonNode ask(String helper, String registry) throws IOException {
-        if (!HELPER.matcher(helper).matches()) throw new IOException("it names a program that can't be one");
+        if (!HELPER.matcher(helper).matches()) throw new IOException("the name of the credential helper is invalid");
         String name = "docker-credential-" + helper;
         Path program = Stream.of(programs.split(File.pathSeparator))
                 .map(directory -> Path.of(directory, name))
                 .filter(Files::isExecutable)
                 .findFirst()
-                .orElseThrow(() -> new IOException(name + ", which keeps it, isn't installed on this node"));
+                .orElseThrow(() -> new IOException(name + ", the credential helper, is not installed on this node"));
         Process process = new ProcessBuilder(program.toString(), "get")
                 .redirectError(ProcessBuilder.Redirect.DISCARD) // what went wrong is said where the answer would be
                 .start();
@@ -146,8 +145,8 @@ record RegistryLogins(Path file, String programs) {
                     });
             tell(process, registry);
             String said = new String(answer.readNBytes(ANSWER_MOST), StandardCharsets.UTF_8).strip();
-            if (!process.waitFor(PATIENCE)) throw new IOException(name + " doesn't end");
-            if (process.exitValue() != 0) throw new IOException(name + " says: " + said);
+            if (!process.waitFor(PATIENCE)) throw new IOException(name + " timed out");
+            if (process.exitValue() != 0) throw new IOException(name + " failed: " + said);
             JsonNode told = DockerApi.JSON.readTree(said);
             String secret = told.path("Secret").asText();
             boolean isToken = told.path("Username").asText().equals(TOKEN);
@@ -156,10 +155,10 @@ record RegistryLogins(Path file, String programs) {
                     .put("username", told.path("Username").asText())
                     .put(isToken ? "identitytoken" : "password", secret);
         } catch (JsonProcessingException odd) { // whose message may hold the secret
-            throw new IOException(name + " gives no login");
+            throw new IOException(name + " returned no valid credentials");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while asking " + name, e);
+            throw new IOException("interrupted while waiting for " + name, e);
         } finally {
             process.destroyForcibly();
         }

@@ -174,7 +174,7 @@ public final class Ec2Engine implements MachineEngine {
         } catch (SdkException failed) {
             throw new IOException(Ec2Errors.words(failed), failed);
         }
-        throw new IOException("more than " + PAGES_MOST * PAGE + " machines are listed for the pool " + rental.pool());
+        throw new IOException("EC2 lists more than " + PAGES_MOST * PAGE + " instances for the pool " + rental.pool());
     }
 
     @Override
@@ -204,7 +204,7 @@ public final class Ec2Engine implements MachineEngine {
     private PoolEvent.Refused refused(String what, SlotToken token, SdkException failed) {
         Refusal why = Ec2Errors.of(failed);
         log.warn(
-                "the engine refuses pool={} call={} token={} as={} cause=\"{}\"",
+                "EC2 request failed pool={} call={} token={} as={} cause=\"{}\"",
                 rental.pool(),
                 what,
                 token,
@@ -312,7 +312,7 @@ public final class Ec2Engine implements MachineEngine {
 
     private String id(SlotToken token) throws IOException {
         String id = ids.get(token);
-        if (id == null) throw new IOException("no list has shown " + token + " yet");
+        if (id == null) throw new IOException("EC2 has not listed the instance " + token + " yet");
         return id;
     }
 

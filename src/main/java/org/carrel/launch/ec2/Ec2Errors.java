@@ -69,12 +69,10 @@ final class Ec2Errors {
     private static String unsigned(String said) {
         Matcher gap = GAP.matcher(said.replaceAll("\\p{Cntrl}", " "));
         if (!gap.find())
-            return "no credentials for EC2 were found: give this machine a role, or start Carrel with AWS_ACCESS_KEY_ID"
-                    + " and AWS_SECRET_ACCESS_KEY";
+            return "no credentials for EC2 were found; attach an IAM role to this machine," + " or start Carrel with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
         return gap.group(1).contains("the 'sso' service module")
-                ? "the profile in AWS's settings gives Carrel no credentials: it signs in a person (sso). Name one with"
-                        + " role_arn or keys by AWS_PROFILE, or give this machine a role"
-                : "AWS's settings give no credentials: " + gap.group(1);
+                ? "the AWS profile uses single sign-on (sso), which Carrel does not support; set AWS_PROFILE" + " to a profile with role_arn or access keys, or attach an IAM role to this machine"
+                : "could not load credentials from the AWS configuration: " + gap.group(1);
     }
 
     private static String code(AwsServiceException told) {

@@ -35,7 +35,7 @@ final class Cgroups {
     private static final long QUOTA_OF_ONE_MILLI = QUOTA_PERIOD / 1000;
 
     private static final String OUT_OF_REACH =
-            "control groups can't be written to; start Carrel as root, or limit the container that it is in";
+            "Carrel has no permission to write to control groups (cgroups); start" + " Carrel as root, or set limits on the container that Carrel runs in";
 
     private static final Logger log = LoggerFactory.getLogger(Cgroups.class);
 
@@ -107,8 +107,7 @@ final class Cgroups {
                     : Optional.of(OUT_OF_REACH);
         Optional<SystemdScopes> scopes = SystemdScopes.find(root, base, machine);
         if (scopes.isPresent()) return withoutMemory(scopes.get().group());
-        return Optional.of("systemd does it for root and for users whose programs may stay; as root run"
-                + " `loginctl enable-linger " + machine.lingering().getFileName() + "`, then start Carrel again");
+        return Optional.of("systemd enforces limits only for root and for users with" + " lingering enabled; run `loginctl enable-linger " + machine.lingering().getFileName() + "` as root, then restart Carrel");
     }
 
     private static boolean isUnified(Path root) {
@@ -119,8 +118,7 @@ final class Cgroups {
         try {
             return controllers(group).contains("memory")
                     ? Optional.empty()
-                    : Optional.of("the kernel doesn't limit memory; add `cgroup_enable=memory` to its command line and"
-                            + " restart");
+                    : Optional.of("the kernel's memory controller is disabled; add" + " `cgroup_enable=memory` to the kernel command line and reboot");
         } catch (IOException unknown) {
             return Optional.empty(); // of a user's systemd that has yet to begin
         }
@@ -135,7 +133,7 @@ final class Cgroups {
                 Files.createDirectories(base);
                 if (Files.isWritable(base)) found.add(new Hierarchy(controller, base));
             } catch (IOException e) {
-                log.info("no cgroups for sessions controller={} because={}", controller, e.toString());
+                log.info("could not create cgroups for sessions controller={} because={}", controller, e.toString());
             }
         }
         return found;
@@ -153,7 +151,7 @@ final class Cgroups {
                 Files.writeString(parent.resolve("cgroup.subtree_control"), all);
             return List.of(new Hierarchy("", carrel));
         } catch (IOException | UnsupportedOperationException e) {
-            unlimited("control groups can't be made (" + e + "); in a container, limit the container");
+            unlimited("could not create control groups (" + e + "); if Carrel runs in a container, set limits on that container");
             return List.of();
         }
     }
@@ -170,7 +168,7 @@ final class Cgroups {
             if (left.isEmpty()) return mount;
             Files.writeString(rest, left.getFirst());
         }
-        throw new IOException("there are always more processes in " + mount);
+        throw new IOException("could not move all processes out of the cgroup " + mount);
     }
 
     /// This group and all above it, the nearest first.
@@ -194,7 +192,7 @@ final class Cgroups {
 
     /// @param why with the next step
     private static void unlimited(String why) {
-        log.warn("limits of sessions are not enforced, and one can take all of this machine's memory: {}", why);
+        log.warn("session limits are not enforced, so a single" + " session can use all of this machine's memory: {}", why);
     }
 
     static Cgroups none() {
@@ -226,7 +224,7 @@ final class Cgroups {
                 limit(hierarchy.controller(), group, limits);
                 joins.add(group.resolve("cgroup.procs"));
             } catch (IOException e) {
-                log.warn("session without cgroup session={} group={} because={}", id, group, e.toString());
+                log.warn("could not create the session's cgroup session={} group={} because={}", id, group, e.toString());
             }
         }
         return Way.joining(joins);
@@ -288,7 +286,7 @@ final class Cgroups {
             try {
                 if (Files.isDirectory(group)) Files.writeString(group.resolve("cgroup.procs"), Long.toString(pid));
             } catch (IOException e) {
-                log.warn("process not in its cgroup session={} pid={} because={}", leader.id(), pid, e.toString());
+                log.warn("could not move a process into the session's cgroup session={} pid={} because={}", leader.id(), pid, e.toString());
             }
     }
 
@@ -298,7 +296,7 @@ final class Cgroups {
         try {
             if (kill.isPresent()) Files.writeString(kill.get(), "1");
         } catch (IOException e) {
-            log.warn("group not killed session={} because={}", id, e.toString());
+            log.warn("could not kill the processes in the session's cgroup session={} because={}", id, e.toString());
         }
     }
 
@@ -318,10 +316,10 @@ final class Cgroups {
                 removeOnceEmpty(hierarchy.base().resolve(id.value()));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                log.warn("cgroup stays session={} because=interrupted", id);
+                log.warn("could not remove the session's cgroup session={} because=interrupted", id);
                 return;
             } catch (IOException e) {
-                log.warn("cgroup stays session={} because={}", id, e.toString());
+                log.warn("could not remove the session's cgroup session={} because={}", id, e.toString());
             }
     }
 

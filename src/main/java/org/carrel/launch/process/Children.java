@@ -120,7 +120,7 @@ final class Children {
             if (seen.isEmpty()) return;
             long waited = System.nanoTime() - began;
             if (waited > PATIENCE.toNanos()) {
-                log.warn("processes stay after they were killed session={} pids={}", leader.id(), seen.keySet());
+                log.warn("processes are still running after they were killed session={} pids={}", leader.id(), seen.keySet());
                 return;
             }
             boolean polite = waited < POLITE.toNanos();
@@ -137,7 +137,7 @@ final class Children {
             Thread.sleep(PAUSE_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while waiting for the end of a process", e);
+            throw new IOException("interrupted while waiting for a process to exit", e);
         }
     }
 }

@@ -94,7 +94,7 @@ final class ChunkedBytes {
 
             private void next() throws IOException {
                 int length = exactly(channel, 4).getInt();
-                if (length < 0 || length > MOST) throw new IOException("not a frame's length: " + length);
+                if (length < 0 || length > MOST) throw new IOException("invalid frame length: " + length);
                 over = length == 0;
                 frame = exactly(channel, length);
                 patience.heard();
@@ -114,7 +114,7 @@ final class ChunkedBytes {
 
     private static ByteBuffer exactly(SocketChannel channel, int length) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(length);
-        while (bytes.hasRemaining()) if (channel.read(bytes) < 0) throw new EOFException("the bytes ended early");
+        while (bytes.hasRemaining()) if (channel.read(bytes) < 0) throw new EOFException("the data stream ended unexpectedly");
         return bytes.flip();
     }
 }

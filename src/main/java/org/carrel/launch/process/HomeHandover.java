@@ -50,11 +50,10 @@ public final class HomeHandover {
 
     /// Broken off, it can be done again.
     public void make(Change change) throws IOException, InterruptedException {
-        require(Uids.isOurs(change.before()), "uid " + change.before() + " is none of Carrel's");
+        require(Uids.isOurs(change.before()), "uid " + change.before() + " was not assigned by Carrel");
         for (long pid : Proc.pids())
             if (Proc.uid(pid).orElse(-1) == change.before())
-                throw new IOException("processes run with the uid " + change.before() + " of " + change.user()
-                        + "; stop their sessions first: carrel sessions --all, carrel stop");
+                throw new IOException("user " + change.user() + " still has processes running with uid " + change.before() + "; find the user's sessions with carrel sessions --all, and stop them with carrel stop");
         // the copy of a home of another machine lies beside the homes
         for (Path files : List.of(change.home(), homes.resolve(".replica." + change.user())))
             if (Files.isDirectory(files, LinkOption.NOFOLLOW_LINKS)) give(files, change);
@@ -70,6 +69,6 @@ public final class HomeHandover {
                 .inheritIO()
                 .start()
                 .waitFor();
-        if (status != 0) throw new IOException("not all files in " + files + " could be given to " + change.account());
+        if (status != 0) throw new IOException("could not change the owner of all files in " + files + " to " + change.account());
     }
 }

@@ -16,9 +16,9 @@ record Identity(SessionId id, long pid, long start, String boot, int uid) {
     static final int VERSION = 1;
 
     Identity {
-        require(pid > 1, "never a workload: process " + pid);
-        require(start >= 0 && uid >= 0, "start and uid can't be negative");
-        require(boot.length() <= 64, "too long for a boot id");
+        require(pid > 1, "invalid process ID for a session: " + pid);
+        require(start >= 0 && uid >= 0, "the start time and uid of a process must not be negative");
+        require(boot.length() <= 64, "the boot ID is longer than 64 characters");
     }
 
     Handle handle() {
@@ -42,7 +42,7 @@ record Identity(SessionId id, long pid, long start, String boot, int uid) {
     static Identity of(Handle handle) {
         require(
                 handle.launcher().equals(LAUNCHER) && handle.version() == VERSION,
-                "not a handle of launcher " + LAUNCHER + " version " + VERSION + ": " + handle.launcher() + " "
+                "expected a session handle of the " + LAUNCHER + " launcher, version " + VERSION + ", but got " + handle.launcher() + " "
                         + handle.version());
         Map<String, String> fields = handle.fields();
         return new Identity(
@@ -55,7 +55,7 @@ record Identity(SessionId id, long pid, long start, String boot, int uid) {
 
     private static String field(Map<String, String> fields, String name) {
         String value = fields.get(name);
-        require(value != null, "a handle without " + name);
+        require(value != null, "the session handle is missing the field " + name);
         return value == null ? "" : value;
     }
 

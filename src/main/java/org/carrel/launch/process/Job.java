@@ -35,39 +35,39 @@ record Job(
         argv = List.copyOf(argv);
         environment = Map.copyOf(environment);
         files = checked(files);
-        require(!argv.isEmpty() && argv.size() <= 256, "a command needs 1 to 256 words, not " + argv.size());
-        require(!argv.getFirst().isEmpty() && !argv.getFirst().startsWith("-"), "not a program: " + argv.getFirst());
-        require(environment.size() <= 200, "too many variables: " + environment.size());
-        require(directory.isEmpty() || directory.startsWith("/"), "not an absolute directory: " + directory);
+        require(!argv.isEmpty() && argv.size() <= 256, "a command must have 1 to 256 arguments, not " + argv.size());
+        require(!argv.getFirst().isEmpty() && !argv.getFirst().startsWith("-"), "invalid program name: " + argv.getFirst());
+        require(environment.size() <= 200, "too many environment variables (at most 200): " + environment.size());
+        require(directory.isEmpty() || directory.startsWith("/"), "the working directory must be an absolute path: " + directory);
         require(
                 argv.stream().mapToInt(String::length).sum() <= MAX_CHARACTERS,
-                "a command may have " + MAX_CHARACTERS + " characters");
+                "a command can have at most " + MAX_CHARACTERS + " characters");
         int size = 0;
         for (String word : argv) text(word);
         text(directory);
         for (var variable : environment.entrySet()) {
-            require(VARIABLE.matcher(variable.getKey()).matches(), "not a variable's name: " + variable.getKey());
-            require(!variable.getKey().equals(Shim.MARKER), Shim.MARKER + " is set by the launcher");
+            require(VARIABLE.matcher(variable.getKey()).matches(), "invalid environment variable name: " + variable.getKey());
+            require(!variable.getKey().equals(Shim.MARKER), Shim.MARKER + " is a reserved environment variable that Carrel sets itself");
             text(variable.getValue());
             size += variable.getValue().length();
         }
-        require(size <= MAX_CHARACTERS, "the environment may have " + MAX_CHARACTERS + " characters");
+        require(size <= MAX_CHARACTERS, "the environment variables can have at most " + MAX_CHARACTERS + " characters in total");
     }
 
     /// @return these files, of which a session's own directory may have at most 16 of at most 64 KiB
     static Map<String, String> checked(Map<String, String> files) {
-        require(files.size() <= 16, "too many files: " + files.size());
+        require(files.size() <= 16, "too many startup files for a session (at most 16): " + files.size());
         for (var file : files.entrySet()) {
-            require(FILE.matcher(file.getKey()).matches(), "not a file's name: " + file.getKey());
+            require(FILE.matcher(file.getKey()).matches(), "invalid file name: " + file.getKey());
             require(
                     !SessionDirectory.RESERVED.contains(file.getKey()),
-                    "a name of the launcher's own: " + file.getKey());
-            require(file.getValue().length() <= 64 * 1024, "a file may have 64 KiB: " + file.getKey());
+                    "this file name is reserved for Carrel: " + file.getKey());
+            require(file.getValue().length() <= 64 * 1024, "a session's startup file is larger than 64 KiB: " + file.getKey());
         }
         return Map.copyOf(files);
     }
 
     private static void text(String value) {
-        require(value.indexOf('\0') < 0, "a text with a zero byte");
+        require(value.indexOf('\0') < 0, "commands, environment variables and startup files must not contain a NUL byte");
     }
 }

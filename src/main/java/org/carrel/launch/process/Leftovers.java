@@ -48,7 +48,7 @@ final class Leftovers {
     /// @param left as in `Forks.sweep`
     /// @param as   the words before a command that give it the session's rights; none where it has them
     static void remove(Path tmp, String left, List<String> as) throws IOException {
-        if (!NAMES.matcher(left).matches()) throw new IllegalArgumentException("no name of directories: " + left);
+        if (!NAMES.matcher(left).matches()) throw new IllegalArgumentException("invalid name pattern for temporary directories: " + left);
         String[] names = left.split("/");
         Path directory = tmp.toRealPath().resolve(names[0]);
         if (!isAnyLeft(directory, names[1])) return;
@@ -64,13 +64,13 @@ final class Leftovers {
         try {
             if (!process.waitFor(PATIENCE)) {
                 process.destroyForcibly();
-                throw new IOException("sweeping " + directory + " took more than " + PATIENCE);
+                throw new IOException("cleaning up " + directory + " timed out after " + PATIENCE);
             }
-            if (process.exitValue() != 0) log.warn("not swept directory={} status={}", directory, process.exitValue());
+            if (process.exitValue() != 0) log.warn("could not clean up temporary files directory={} status={}", directory, process.exitValue());
         } catch (InterruptedException e) {
             process.destroyForcibly();
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while sweeping " + directory, e);
+            throw new IOException("interrupted while cleaning up " + directory, e);
         }
     }
 

@@ -98,12 +98,10 @@ final class LocalHomeFiles implements HomeFiles {
         int present = (int) Files.getAttribute(home, "unix:uid");
         if (present == owner.uid()) return;
         if (Uids.isOurs(present) && !Uids.isOurs(owner.uid()))
-            throw new IOException(home + " belongs to the uid " + present + ", which Carrel gave " + user
-                    + " before there was an account; hand it over: carrel accounts --adopt");
+            throw new IOException(home + " is owned by uid " + present + ", which Carrel assigned to " + user + " before that user had a system account; to transfer the" + " files to the account, run: carrel accounts --adopt");
         if (Uids.isOurs(owner.uid())
                 && SystemAccounts.of(present).filter(Account::isPersons).isPresent())
-            throw new IOException(home + " belongs to an account of this machine (uid " + present
-                    + "); say in sessions.accounts that it is the one of " + user);
+            throw new IOException(home + " is owned by a system account (uid " + present + "); in sessions.accounts, assign that account to the user " + user);
     }
 
     @Override
@@ -122,10 +120,10 @@ final class LocalHomeFiles implements HomeFiles {
         if (!Files.isDirectory(home, LinkOption.NOFOLLOW_LINKS)) return;
         try (UserProgram tar = tar(user, List.of("--create", "--sparse", "--file=-", "--directory=" + home, "."))) {
             tar.output().transferTo(to);
-            String otherwise = "not all files of " + user + " could be read";
+            String otherwise = "could not read all files of the user " + user;
             int status = tar.status(otherwise);
             if (status > worst) throw tar.failure(otherwise, status);
-            if (status != 0) log.info("files changed while they were read said=\"{}\"", tar.said());
+            if (status != 0) log.info("files changed while they were being read said=\"{}\"", tar.said());
         }
     }
 
@@ -172,7 +170,7 @@ final class LocalHomeFiles implements HomeFiles {
                         tar.kill();
                         throw tar.said().isEmpty() ? broken : new IOException(tar.said(), broken);
                     }
-                    tar.end("not all files of " + user + " could be written");
+                    tar.end("could not write all files of the user " + user);
                 }
             setAside(user);
             Files.move(arriving, homes.resolve(user.value()), StandardCopyOption.ATOMIC_MOVE);

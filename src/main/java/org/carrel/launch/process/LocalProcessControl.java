@@ -129,9 +129,9 @@ final class LocalProcessControl implements ProcessControl {
                 throw e;
             }
         } catch (FileAlreadyExistsException e) {
-            throw new LaunchException("session " + job.id() + " has been started before: " + e.getFile() + " is there");
+            throw new LaunchException("session " + job.id() + " was already started: " + e.getFile() + " already exists");
         } catch (IOException e) {
-            throw new LaunchException("the machine can't start it: " + e.getMessage(), e);
+            throw new LaunchException("could not start the session's process: " + e.getMessage(), e);
         } finally {
             starting.readLock().unlock();
         }
@@ -176,9 +176,9 @@ final class LocalProcessControl implements ProcessControl {
                     account.name(),
                     home.toString());
         } catch (FileAlreadyExistsException e) {
-            throw new LaunchException("session " + id + " has been started before: " + e.getFile() + " is there");
+            throw new LaunchException("session " + id + " was already started: " + e.getFile() + " already exists");
         } catch (IOException e) {
-            throw new LaunchException("the machine can't make its directories: " + e.getMessage(), e);
+            throw new LaunchException("could not create the session's directories: " + e.getMessage(), e);
         }
     }
 
@@ -324,7 +324,7 @@ final class LocalProcessControl implements ProcessControl {
         SessionDirectory sessionDirectory = SessionDirectory.of(directories, id);
         if (!sessionDirectory.exists()) return;
         for (Identity running : scan())
-            if (running.id().equals(id)) throw new IOException("session " + id + " still runs");
+            if (running.id().equals(id)) throw new IOException("session " + id + " is still running");
         cgroups.remove(id);
         sessionDirectory.empty(sessionDirectory.uid().orElse(self.uid()), removal);
         // while anything is left of it, its uid is nobody else's
@@ -340,7 +340,7 @@ final class LocalProcessControl implements ProcessControl {
     /// Nobody makes these hands touch a process that can't be a session's. Persons have others beside.
     private void require(Identity identity) throws IOException {
         if (!mayBeOfSession(identity.uid()) || apart && !Uids.isOurs(identity.uid()) && !isOfSession(identity))
-            throw new IOException("uid " + identity.uid() + " is none that this session runs with");
+            throw new IOException("uid " + identity.uid() + " does not belong to this session");
     }
 
     private boolean isOfSession(Identity identity) {

@@ -60,7 +60,7 @@ final class LocalUserFiles implements UserFiles {
             timed(directories.homes(), START_TIMEOUT, this::open);
         } catch (IOException away) {
             log.warn(
-                    "begun without the homes, which are tried again when they are needed because=\"{}\"",
+                    "home directories are unavailable at startup, will" + " retry when they are needed because=\"{}\"",
                     away.toString());
         }
     }
@@ -90,7 +90,7 @@ final class LocalUserFiles implements UserFiles {
             return files.run(path, timeout, work);
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while " + path + " was awaited");
+            throw new InterruptedIOException("interrupted while waiting for " + path);
         }
     }
 
@@ -110,7 +110,7 @@ final class LocalUserFiles implements UserFiles {
         try {
             owner(job.user()); // known from now on, whatever becomes of the disk
         } catch (IOException e) {
-            throw new LaunchException("the machine has no uid for " + job.user() + ": " + e.getMessage(), e);
+            throw new LaunchException("could not determine a uid for " + job.user() + ": " + e.getMessage(), e);
         }
         if (!job.directory().isEmpty()) {
             Path directory = Path.of(job.directory());
@@ -140,10 +140,10 @@ final class LocalUserFiles implements UserFiles {
         try {
             return files.run(home, SPARE_HOME_TIMEOUT, () -> home(user));
         } catch (FileTimeoutException hung) {
-            log.warn("session without home directory={} because={}", sessionDirectory.directory(), hung.getMessage());
+            log.warn("starting the session without its home directory directory={} because={}", sessionDirectory.directory(), hung.getMessage());
             return sessionDirectory.tmp();
         } catch (IOException e) {
-            throw new LaunchException("the machine can't make the home of " + user + ": " + e.getMessage(), e);
+            throw new LaunchException("could not create the home directory of " + user + ": " + e.getMessage(), e);
         }
     }
 
@@ -154,7 +154,7 @@ final class LocalUserFiles implements UserFiles {
         } catch (FileTimeoutException hung) {
             throw new LaunchException(String.valueOf(hung.getMessage()), hung);
         } catch (IOException e) {
-            throw new LaunchException(path + " can't be used: " + e.getMessage(), e);
+            throw new LaunchException(path + " is not accessible: " + e.getMessage(), e);
         }
     }
 

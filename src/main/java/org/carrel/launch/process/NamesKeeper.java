@@ -55,7 +55,7 @@ final class NamesKeeper implements AutoCloseable {
         try {
             hands.renewNames();
         } catch (IOException e) {
-            log.warn("sessions may have lost their users' names because={}", e.toString());
+            log.warn("could not restore user names inside running sessions because={}", e.toString());
         }
     }
 

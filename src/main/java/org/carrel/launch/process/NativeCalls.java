@@ -72,7 +72,7 @@ final class NativeCalls {
     /// descriptor, so that its pid can't come to mean another in between.
     /// @return false when it is gone, or is another one
     static boolean signal(long pid, int signal, java.util.function.BooleanSupplier isIt) throws IOException {
-        if (pid <= 1) throw new IllegalArgumentException("never signals process " + pid);
+        if (pid <= 1) throw new IllegalArgumentException("refusing to send a signal to process " + pid);
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(CALL_STATE);
             long fd = (long) SYSCALL.invokeExact(state, PIDFD_OPEN, pid, 0L, 0L, 0L);
@@ -81,7 +81,7 @@ final class NativeCalls {
                 if (errno == ESRCH) return false;
                 if (errno == ENOSYS)
                     return isIt.getAsBoolean() && sent((int) KILL.invokeExact(state, (int) pid, signal), state, pid);
-                throw new IOException("can't pin process " + pid + ": errno " + errno);
+                throw new IOException("could not open a pidfd for process " + pid + ": errno " + errno);
             }
             try {
                 if (!isIt.getAsBoolean()) return false;
@@ -101,17 +101,17 @@ final class NativeCalls {
         if (result == 0) return true;
         int errno = (int) ERRNO.get(state, 0L);
         if (errno == ESRCH) return false;
-        throw new IOException("can't signal process " + pid + ": errno " + errno);
+        throw new IOException("could not send a signal to process " + pid + ": errno " + errno);
     }
 
     /// @param nice -20 to 19, for every process of the group
     static void renice(long group, int nice) throws IOException {
-        if (group <= 1) throw new IllegalArgumentException("never renices group " + group);
+        if (group <= 1) throw new IllegalArgumentException("refusing to change the priority of process group " + group);
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(CALL_STATE);
             if ((int) SETPRIORITY.invokeExact(state, PRIO_PGRP, (int) group, nice) != 0) {
                 int errno = (int) ERRNO.get(state, 0L);
-                if (errno != ESRCH) throw new IOException("can't renice group " + group + ": errno " + errno);
+                if (errno != ESRCH) throw new IOException("could not change the priority of process group " + group + ": errno " + errno);
             }
         } catch (IOException | RuntimeException | Error e) {
             throw e;
@@ -129,7 +129,7 @@ final class NativeCalls {
             if (fd >= 0) return fd;
             int errno = (int) ERRNO.get(state, 0L);
             if (errno == ENOENT) throw new NoSuchFileException(path);
-            throw new IOException("can't look at " + path + ": errno " + errno);
+            throw new IOException("could not open " + path + ": errno " + errno);
         } catch (IOException | RuntimeException | Error e) {
             throw e;
         } catch (Throwable e) {

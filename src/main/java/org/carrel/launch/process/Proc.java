@@ -49,7 +49,7 @@ final class Proc {
     /// To about a second.
     /// @param ticks since the machine's start
     static Instant startedAt(long ticks) throws IOException {
-        Duration up = uptime().orElseThrow(() -> new IOException("/proc/uptime can't be read"));
+        Duration up = uptime().orElseThrow(() -> new IOException("could not read /proc/uptime"));
         return Instant.now().minus(up.minusNanos(ticks * NANOS_PER_TICK)).truncatedTo(ChronoUnit.SECONDS);
     }
 

@@ -72,7 +72,7 @@ final class ProcWatch implements OsWatch {
             for (RSession.At at : processControl.whereabouts())
                 places.put(at.session().pid(), at);
         } catch (IOException silent) {
-            log.warn("where rsessions work can't be told cause={}", silent.toString());
+            log.warn("could not read the working directories of rsession processes cause={}", silent.toString());
             return found;
         }
         return found.stream().map(it -> located(it, places.get(it.pid()))).toList();

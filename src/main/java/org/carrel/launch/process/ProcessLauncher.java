@@ -161,11 +161,11 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
         Path sockets = directories.socketDirectory(spec.id());
         if (spec.endpoint() instanceof Endpoint.Unix unix
                 && !sockets.equals(Path.of(unix.path()).getParent()))
-            throw new LaunchException("the socket " + unix.path() + " is not in " + sockets);
+            throw new LaunchException("the session's socket " + unix.path() + " must be in the directory " + sockets);
         List<String> argv = new ArrayList<>();
         if (spec.port().isPresent()) {
             if (!(spec.endpoint() instanceof Endpoint.Unix(var socket)))
-                throw new LaunchException("only a socket can be carried to a port, not " + spec.endpoint());
+                throw new LaunchException("an app that listens on a port must be reached through a Unix socket, not through " + spec.endpoint());
             argv.add("perl");
             argv.addAll(PortRelay.script(socket, spec.port().getAsInt()));
         }
@@ -184,10 +184,10 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
                     spec.port().isPresent(),
                     spec.keepsFiles()));
         } catch (IllegalArgumentException e) {
-            throw new LaunchException("this app can't be started: " + e.getMessage(), e);
+            throw new LaunchException("the app cannot be started: " + e.getMessage(), e);
         }
         log.info(
-                "workload started session={} user={} pid={} uid={} took_ms={}",
+                "session process started session={} user={} pid={} uid={} took_ms={}",
                 spec.id(),
                 spec.user(),
                 identity.pid(),
@@ -281,7 +281,7 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
     @Override
     public void clean(SessionId id, Handle handle) throws IOException {
         Identity identity = Identity.of(handle);
-        if (!identity.id().equals(id)) throw new IOException("the handle of " + identity.id() + " is not of " + id);
+        if (!identity.id().equals(id)) throw new IOException("the handle belongs to session " + identity.id() + ", not to session " + id);
         processControl.clean(identity);
     }
 
@@ -293,9 +293,8 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
     @Override
     public String isolation() {
         return processControl.apart()
-                ? "each user's sessions run under a system user id of their own"
-                : "all sessions run under one system user: people who start apps here must trust each other; an app that"
-                        + " listens on a {port} is reached by every user of this machine";
+                ? "each user's sessions run under a separate system user ID"
+                : "all sessions run as the same system user, so users who start apps on this node must trust" + " each other; every user of this machine can connect to an app that listens on a {port}";
     }
 
     @Override

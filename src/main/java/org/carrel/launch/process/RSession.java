@@ -13,9 +13,9 @@ import org.carrel.launch.Launcher.Usage;
 /// @param uid   whose it is
 record RSession(long pid, long start, String boot, int uid) {
     RSession {
-        require(pid > 1, "never an rsession: process " + pid);
-        require(start >= 0 && uid >= 0, "start and uid can't be negative");
-        require(boot.length() <= 64, "too long for a boot id");
+        require(pid > 1, "invalid process ID for an rsession: " + pid);
+        require(start >= 0 && uid >= 0, "the start time and uid of a process must not be negative");
+        require(boot.length() <= 64, "the boot ID is longer than 64 characters");
     }
 
     /// What it uses, with all it has begun, and what its files say.

@@ -61,17 +61,17 @@ public final class RSessionLauncher implements Launcher {
     @Override
     public Handle launch(LaunchSpec spec) throws LaunchException {
         String name = spec.account()
-                .orElseThrow(() -> new LaunchException("a session in a server that runs already needs an account"));
+                .orElseThrow(() -> new LaunchException("a session in an attached RStudio Server requires a system account"));
         Account account = SystemAccounts.named(name)
                 .orElseThrow(() -> new LaunchException(
-                        "this machine has no account " + name + ": make it, or mend accounts: in the settings"));
+                        "the system account " + name + " does not exist on this node; create the account, or correct the app's accounts setting"));
         if (!account.isPersons())
             throw new LaunchException(
-                    "the account " + name + " (uid " + account.uid() + ") is the system's: nobody sits down as that");
+                    "the account " + name + " (uid " + account.uid() + ") is reserved for the operating system and cannot be used for sessions");
         SessionId holder = holders.putIfAbsent(account.uid(), spec.id());
         if (holder != null && !holder.equals(spec.id()))
-            throw new LaunchException("the account " + name + " has a session on this machine already");
-        log.info("workload attached session={} user={} account={}", spec.id(), spec.user(), name);
+            throw new LaunchException("the account " + name + " already has a session on this node");
+        log.info("session attached to RStudio Server session={} user={} account={}", spec.id(), spec.user(), name);
         return new Handle(
                 NAME,
                 VERSION,
@@ -83,7 +83,7 @@ public final class RSessionLauncher implements Launcher {
             String id = handle.fields().get("session");
             String uid = handle.fields().get("uid");
             if (!handle.launcher().equals(NAME) || handle.version() != VERSION || id == null || uid == null)
-                throw new IllegalArgumentException("not a handle of launcher " + NAME + ": " + handle.launcher());
+                throw new IllegalArgumentException("expected a session handle of the " + NAME + " launcher, but got one of " + handle.launcher());
             return new Of(new SessionId(id), Integer.parseInt(uid));
         }
     }
@@ -96,7 +96,7 @@ public final class RSessionLauncher implements Launcher {
             return rsessions(of.uid()).isEmpty() ? new Life.Resting() : new Life.Alive();
         } catch (IOException e) {
             // nobody knows; it is not taken for an end
-            log.warn("rsessions can't be seen session={} cause={}", of.id(), e.toString());
+            log.warn("could not list rsession processes session={} cause={}", of.id(), e.toString());
             return new Life.Alive();
         }
     }
@@ -134,7 +134,7 @@ public final class RSessionLauncher implements Launcher {
         for (RSession session : fresh()) {
             if (session.uid() != uid) continue;
             log.info(
-                    "rsession signalled session={} pid={} signal={}",
+                    "signal sent to rsession session={} pid={} signal={}",
                     Of.handle(handle).id(),
                     session.pid(),
                     signal);
@@ -250,8 +250,7 @@ public final class RSessionLauncher implements Launcher {
                 && isRoots(path)
                 && !directories.rservers().contains(path);
         return unknown
-                ? Optional.of("rserver: is new, and the way there is opened while Carrel is root: carrel upgrade, or"
-                        + " restart Carrel")
+                ? Optional.of("the app's rserver setting is new, and Carrel can set up access to that socket only" + " at startup, while it runs as root; run carrel upgrade, or restart Carrel")
                 : Optional.empty();
     }
 
@@ -284,7 +283,7 @@ public final class RSessionLauncher implements Launcher {
 
     @Override
     public String isolation() {
-        return "each user's sessions in RStudio Server run under their own account of the machine";
+        return "each user's sessions in RStudio Server run under that user's own system account";
     }
 
     @Override

@@ -171,7 +171,7 @@ final class RSessions {
 
     RSession.Use use(RSession session) throws IOException {
         List<ProcStat> family = family(session);
-        if (family.isEmpty()) throw new IOException("the rsession " + session.pid() + " is gone");
+        if (family.isEmpty()) throw new IOException("the rsession process " + session.pid() + " no longer exists");
         long cpu = 0;
         long memory = 0;
         for (ProcStat member : family) {

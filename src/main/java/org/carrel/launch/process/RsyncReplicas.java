@@ -103,7 +103,7 @@ final class RsyncReplicas implements ReplicaFiles {
     static Optional<String> missing() {
         return Files.isExecutable(RSYNC)
                 ? Optional.empty()
-                : Optional.of("rsync is missing; install it: apt install rsync");
+                : Optional.of("rsync is not installed; run: apt install rsync");
     }
 
     @Override
@@ -153,7 +153,7 @@ final class RsyncReplicas implements ReplicaFiles {
         Path returned = directory(user, "returned");
         String missing = receive(user, returned, bytesPerSecond, List.of("--compare-dest=" + home), from, to);
         // whoever misses them finds them in the old home, which is kept
-        if (!missing.isEmpty()) log.warn("not all files came back user={} missing=\"{}\"", user, missing);
+        if (!missing.isEmpty()) log.warn("could not recover all files from the user's previous home directory user={} missing=\"{}\"", user, missing);
         run(user, "exec find \"$1\" -mindepth 1 -type d -empty -delete", returned);
         if (isEmpty(returned)) {
             Files.delete(returned);
@@ -167,7 +167,7 @@ final class RsyncReplicas implements ReplicaFiles {
     public void restore(Owner user) throws IOException, InterruptedException {
         Path files = replica(user).resolve("files");
         if (!Files.isDirectory(files, LinkOption.NOFOLLOW_LINKS))
-            throw new IOException("there is no copy of the files of " + user + " on this machine");
+            throw new IOException("this node has no replica of the home directory of " + user);
         // what had come of a transfer that broke off; rsync(1), "--delay-updates"
         run(user, "exec find \"$1\" -type d -name .~tmp~ -prune -exec rm -rf {} +", files);
         homeFiles.setAside(user);
@@ -212,7 +212,7 @@ final class RsyncReplicas implements ReplicaFiles {
         command.addAll(ALWAYS);
         command.add("--bwlimit=" + Math.max(1, bytesPerSecond >> 10));
         command.addAll(more);
-        String otherwise = "the files of " + user + " were not copied";
+        String otherwise = "could not copy the home directory of " + user;
         try (UserProgram rsync = start(user, command, Map.of("CARREL_INTO", into + "/"))) {
             talk(rsync, from, to);
             int status = rsync.status(otherwise);
@@ -263,7 +263,7 @@ final class RsyncReplicas implements ReplicaFiles {
     private void run(Owner user, String script, Path directory) throws IOException, InterruptedException {
         try (UserProgram program =
                 start(user, List.of("/bin/sh", "-c", script, "carrel-replica", directory.toString()), Map.of())) {
-            program.end("the copy of the files of " + user + " can't be put in order");
+            program.end("could not clean up the replica of the home directory of " + user);
         }
     }
 

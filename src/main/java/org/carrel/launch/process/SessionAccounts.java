@@ -55,11 +55,11 @@ record SessionAccounts(AccountRule rule, Uids uids, Path homes) {
     static String told(Directories directories, UserId user) throws InterruptedException {
         try {
             Optional<Account> own = machines(directories.accounts(), user);
-            if (own.isEmpty()) return "none, so a uid of Carrel's own";
+            if (own.isEmpty()) return "none (sessions run with a uid that Carrel assigns)";
             Account account = own.get();
             return account.name() + " (uid " + account.uid() + ")"
                     + refusal(directories, account)
-                            .map(why -> ", but no session can begin: " + why)
+                            .map(why -> ", but sessions cannot start: " + why)
                             .orElse("");
         } catch (IOException without) {
             return "none: " + without.getMessage();
@@ -98,12 +98,9 @@ record SessionAccounts(AccountRule rule, Uids uids, Path homes) {
         if (name.isEmpty()) return Optional.empty();
         Optional<Account> account = SystemAccounts.find(name.get());
         if (account.isEmpty() && rule.names(user))
-            throw new IOException("this machine has no account " + name.get() + ", which sessions.accounts gives to "
-                    + user + "; make one, or change the settings");
+            throw new IOException("sessions.accounts assigns the system account " + name.get() + " to " + user + ", but that account does not exist on this node; create the account, or change the setting");
         if (account.isPresent() && !account.get().isPersons())
-            throw new IOException("the account " + name.get() + " of this machine has the uid "
-                    + account.get().uid() + ", which is no person's (UID_MIN in /etc/login.defs, at least "
-                    + SystemAccounts.LEAST_UID + "); give " + user + " another one in sessions.accounts");
+            throw new IOException("the account " + name.get() + " has uid " + account.get().uid() + ", which is outside the range for regular users (UID_MIN in /etc/login.defs, at least " + SystemAccounts.LEAST_UID + "); assign a different account to " + user + " in sessions.accounts");
         return account;
     }
 }

@@ -89,7 +89,7 @@ final class SessionNames {
                 session.directory().toString(),
                 etc.toString(),
                 machines.get()));
-        if (status != 0) log.warn("session has lost its user's name pid={} status={}", leader, status);
+        if (status != 0) log.warn("could not restore the user name inside a session pid={} status={}", leader, status);
     }
 
     private boolean isNamed(long leader) {
@@ -106,7 +106,7 @@ final class SessionNames {
             String file = etc.resolve(PASSWD).toString();
             trial.addAll(List.of("mount", "--bind", file, file));
             possible = Optional.of(run(trial) == 0);
-            if (!possible.get()) log.info("users have no names in sessions, because this machine lets nobody mount");
+            if (!possible.get()) log.info("user names will be missing inside sessions because this machine does not allow bind mounts");
         }
         return possible.get();
     }

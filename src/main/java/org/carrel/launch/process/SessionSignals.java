@@ -63,7 +63,7 @@ record SessionSignals(String boot, Cgroups cgroups) {
             List<ProcStat> members = SessionProcesses.of(leader, boot);
             if (members.isEmpty()) return;
             if (since(allKilled).compareTo(KILL_PATIENCE) > 0) {
-                log.warn("processes stay after they were killed session={} pids={}", leader.id(), pids(members));
+                log.warn("processes are still running after they were killed session={} pids={}", leader.id(), pids(members));
                 return;
             }
             boolean shimAlone = members.stream().allMatch(leader::is);
@@ -92,7 +92,7 @@ record SessionSignals(String boot, Cgroups cgroups) {
             Thread.sleep(5);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while waiting for the end of a process", e);
+            throw new IOException("interrupted while waiting for a process to exit", e);
         }
     }
 }

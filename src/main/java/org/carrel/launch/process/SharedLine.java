@@ -44,7 +44,7 @@ final class SharedLine {
             return turn.tryLock(longestWait.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while waiting for the starter");
+            throw new InterruptedIOException("interrupted while waiting for the privileged starter");
         }
     }
 

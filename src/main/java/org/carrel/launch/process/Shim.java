@@ -55,7 +55,7 @@ final class Shim {
                 sleep 0.2
               done
             }
-            command -v -- "$1" >/dev/null || { echo "there is no program $1 (or it may not be run)" >&2; exit 99; }
+            command -v -- "$1" >/dev/null || { echo "the program $1 was not found or is not executable" >&2; exit 99; }
             trap : INT TERM HUP QUIT USR1 USR2
             echo %s >&2
             exec 2>&1

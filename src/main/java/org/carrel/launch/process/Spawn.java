@@ -82,13 +82,13 @@ record Spawn(
     /// without one.
     Identity run(String boot) throws IOException, LaunchException, InterruptedException {
         if (job.ownNetwork() && !apart)
-            throw new LaunchException("a network of its own needs root; let the app listen on {socket}");
+            throw new LaunchException("a private network for the session requires Carrel to be" + " started as root; make the app listen on {socket} instead");
         Attempt attempt = attempt(way.through(), boot);
         if (!way.through().isEmpty() && !attempt.said().contains(Shim.BEGAN)) {
             String why = attempt.said().isEmpty()
-                    ? "no answer in " + way.patience().toSeconds() + " s"
+                    ? "no response within " + way.patience().toSeconds() + " s"
                     : plain(attempt.said());
-            log.warn("session without limits session={} because={}", job.id(), why);
+            log.warn("could not apply resource limits, starting the session without them session={} because={}", job.id(), why);
             attempt = attempt(List.of(), boot);
         }
         if (attempt.said().endsWith(Shim.READY)) return attempt.identity();
@@ -217,11 +217,10 @@ record Spawn(
         String last = said.lines()
                 .filter(line -> !line.equals(Shim.BEGAN))
                 .reduce((first, second) -> second)
-                .orElse("it ended without a word");
+                .orElse("the process exited without an error message");
         if (last.contains("can't cd to") || last.contains("cd:"))
-            return "the directory " + job.directory() + " can't be entered by the session's user: check that it exists"
-                    + " and may be read";
-        return last.startsWith("PAM refuses") ? plain(last) : "it could not be started: " + plain(last);
+            return "the session's user cannot enter the directory " + job.directory() + "; check that the directory exists and is readable";
+        return last.startsWith("PAM refuses") ? plain(last) : "could not start the session's process: " + plain(last);
     }
 
     private static String plain(String said) {

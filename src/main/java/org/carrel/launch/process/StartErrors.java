@@ -54,9 +54,9 @@ final class StartErrors {
         try {
             return all.get(patience.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            throw new IOException("the machine took more than " + patience.toSeconds() + " s to start a process", e);
+            throw new IOException("starting the process timed out after " + patience.toSeconds() + " s", e);
         } catch (ExecutionException e) {
-            throw new IOException("can't read what the start says", e.getCause());
+            throw new IOException("could not read the error output of the starting process", e.getCause());
         }
     }
 }

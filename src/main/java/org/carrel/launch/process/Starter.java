@@ -102,7 +102,7 @@ final class Starter implements AutoCloseable {
             } catch (ClosedChannelException e) {
                 return;
             } catch (IOException e) {
-                log.error("starter can't accept because={}", e.toString());
+                log.error("privileged starter could not accept a connection because={}", e.toString());
                 return;
             }
         }
@@ -114,7 +114,7 @@ final class Starter implements AutoCloseable {
             UserPrincipal peer =
                     channel.getOption(ExtendedSocketOptions.SO_PEERCRED).user();
             if (!peer.equals(allowed)) {
-                log.warn("starter refused peer={}", peer.getName());
+                log.warn("privileged starter refused a connection from an unauthorized user peer={}", peer.getName());
                 return;
             }
             boolean first = true;
@@ -125,7 +125,7 @@ final class Starter implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            log.warn("starter lost a connection because={}", e.toString());
+            log.warn("privileged starter lost a connection because={}", e.toString());
         }
     }
 
@@ -144,7 +144,7 @@ final class Starter implements AutoCloseable {
             told = new Told.Refused(String.valueOf(e.getMessage()));
         } catch (IOException | RuntimeException e) {
             if (!first && e instanceof EOFException) return false;
-            log.warn("starter failed because={}", e.toString());
+            log.warn("privileged starter could not handle a request because={}", e.toString());
             told = new Told.Failed(String.valueOf(e.getMessage()));
         }
         StarterWire.tell(channel, told);
@@ -239,7 +239,7 @@ final class Starter implements AutoCloseable {
                 yield new Told.Done();
             }
             case Ask.HungFiles() -> new Told.HungFiles(hands.userFiles().hungFiles());
-            case Ask.Engine() -> throw new IllegalStateException("served before");
+            case Ask.Engine() -> throw new IllegalStateException("container engine requests must be handled before this point");
         };
     }
 
@@ -273,7 +273,7 @@ final class Starter implements AutoCloseable {
         asker.configureBlocking(false);
         int heard = asker.read(ByteBuffer.allocate(1));
         asker.configureBlocking(true);
-        if (heard != 0) throw new LaunchException("whoever asked for this start is gone");
+        if (heard != 0) throw new LaunchException("the Carrel process that requested this session has disconnected");
         return hands.start(job, home);
     }
 
@@ -281,7 +281,7 @@ final class Starter implements AutoCloseable {
         try {
             channel.close();
         } catch (IOException e) {
-            log.warn("can't close a connection because={}", e.toString());
+            log.warn("could not close a connection because={}", e.toString());
         }
     }
 
@@ -295,7 +295,7 @@ final class Starter implements AutoCloseable {
             boolean sticky = (mode & 01000) != 0;
             Require.require(
                     owner == 0 && ((mode & 022) == 0 || sticky),
-                    path + " must belong to root and be written by root alone, because the starter works below it");
+                    path + " must be owned by root and writable only by root, because the" + " privileged starter keeps files below this directory");
             path = path.getParent();
         }
     }

@@ -41,7 +41,7 @@ final class StarterClient implements ProcessControl {
         } catch (InterruptedIOException e) {
             throw new InterruptedException(e.getMessage());
         } catch (IOException e) {
-            throw new LaunchException("it could not be started: " + e.getMessage(), e);
+            throw new LaunchException("could not start the session's process: " + e.getMessage(), e);
         }
     }
 
@@ -57,7 +57,7 @@ final class StarterClient implements ProcessControl {
         } catch (InterruptedIOException e) {
             throw new InterruptedException(e.getMessage());
         } catch (IOException e) {
-            throw new LaunchException("its directories could not be made: " + e.getMessage(), e);
+            throw new LaunchException("could not create the session's directories: " + e.getMessage(), e);
         }
     }
 

@@ -69,7 +69,7 @@ final class StarterConnection implements AutoCloseable {
     }
 
     private static InterruptedIOException interrupted(ClosedByInterruptException cause) {
-        InterruptedIOException interrupted = new InterruptedIOException("interrupted while the starter worked");
+        InterruptedIOException interrupted = new InterruptedIOException("interrupted while waiting for a response from the privileged starter");
         interrupted.initCause(cause);
         return interrupted;
     }
@@ -113,8 +113,7 @@ final class StarterConnection implements AutoCloseable {
             throw e;
         } catch (IOException e) {
             throw new IOException(
-                    "the privileged starter doesn't answer at " + socket
-                            + "; restart Carrel as root (running sessions go on meanwhile)",
+                    "the privileged starter is not responding at " + socket + "; restart Carrel as root (running sessions are not affected)",
                     e);
         }
     }
@@ -124,7 +123,7 @@ final class StarterConnection implements AutoCloseable {
     }
 
     static IOException unasked(Told told) {
-        return new IOException("the starter answered what wasn't asked: " + told);
+        return new IOException("unexpected response from the privileged starter: " + told);
     }
 
     static void close(SocketChannel channel) {

@@ -116,7 +116,7 @@ public final class StarterProcess implements AutoCloseable {
         try {
             StarterWire.set(process.getOutputStream(), setting);
         } catch (IOException deaf) {
-            log.warn("the starter has ended before it was told anything because={}", deaf.toString());
+            log.warn("privileged starter exited before it received its settings because={}", deaf.toString());
         }
         socket = Optional.of(own);
     }
@@ -167,7 +167,7 @@ public final class StarterProcess implements AutoCloseable {
     }
 
     private static void hear(String line) {
-        if (line.equals(LISTENING)) log.warn("privileged starter begun again after it was killed");
+        if (line.equals(LISTENING)) log.warn("privileged starter restarted after it was killed");
         else System.err.println(line);
     }
 
@@ -183,11 +183,10 @@ public final class StarterProcess implements AutoCloseable {
     /// A launcher that works through this starter; waits until the starter is there.
     /// @throws IOException when it doesn't come up, with what to do
     public synchronized ProcessLauncher launcher(Directories directories) throws IOException {
-        Path own = socket.orElseThrow(() -> new IllegalStateException("the starter was not told where to work"));
+        Path own = socket.orElseThrow(() -> new IllegalStateException("the privileged starter has not received its settings yet"));
         listening = listening || awaitListening();
         if (!listening)
-            throw new IOException("the privileged starter did not come up within " + PATIENCE.toSeconds()
-                    + " s; what it said stands above");
+            throw new IOException("the privileged starter did not start within " + PATIENCE.toSeconds() + " s; see its output earlier in the log");
         return ProcessLauncher.of(directories, new StarterClient(own));
     }
 

@@ -24,7 +24,7 @@ record StarterUserFiles(StarterConnection starter) implements UserFiles {
         } catch (InterruptedIOException e) {
             throw new InterruptedException(e.getMessage());
         } catch (IOException e) {
-            throw new LaunchException("the files of " + user + " can't be used: " + e.getMessage(), e);
+            throw new LaunchException("could not access the files of the user " + user + ": " + e.getMessage(), e);
         }
     }
 

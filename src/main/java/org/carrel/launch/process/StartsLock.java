@@ -69,7 +69,7 @@ final class StartsLock implements AutoCloseable {
         here.writeLock().lock();
         try (FileLock lock = all()) {
             if (lock == null)
-                log.warn("starts of another starter are still under way after {}; looking all the same", PATIENCE);
+                log.warn("another privileged starter is still starting sessions" + " after {}; scanning for running sessions anyway", PATIENCE);
             return look.run();
         } finally {
             here.writeLock().unlock();
@@ -93,7 +93,7 @@ final class StartsLock implements AutoCloseable {
         boolean alone = false;
         try {
             alone = here.writeLock().tryLock(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-            if (!alone) log.warn("starts are still under way after {}; closing all the same", PATIENCE);
+            if (!alone) log.warn("sessions are still starting after {}; shutting down anyway", PATIENCE);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

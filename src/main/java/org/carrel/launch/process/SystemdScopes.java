@@ -66,7 +66,7 @@ record SystemdScopes(Path group, Optional<Path> user) {
                 "--no-ask-password",
                 "--slice=" + SLICE,
                 "--unit=" + name(id),
-                "--description=Session " + id + " of Carrel",
+                "--description=Carrel session " + id,
                 "--property=Delegate=yes",
                 "--property=Before=" + (user.isPresent() ? USER_IS_UP : MACHINE_IS_UP),
                 "--property=TasksMax=" + Cgroups.MAX_PROCESSES));

@@ -70,7 +70,7 @@ final class Uids {
         try {
             uids = read(copy.get());
         } catch (IOException | IllegalArgumentException damaged) {
-            log.warn("uids are not known before {} is read because={}", file, damaged.toString());
+            log.warn("could not read the local copy of the uid assignments," + " so uids are unknown until {} is read because={}", file, damaged.toString());
         }
     }
 
@@ -84,7 +84,7 @@ final class Uids {
             if (Files.notExists(copy.get()) || !Arrays.equals(Files.readAllBytes(copy.get()), text))
                 AtomicFile.replace(copy.get(), text, "rw-r--r--");
         } catch (IOException full) {
-            log.warn("no copy of the uids because={}", full.toString());
+            log.warn("could not write the local copy of the uid assignments because={}", full.toString());
         }
     }
 
@@ -94,10 +94,10 @@ final class Uids {
         for (String line : Files.readAllLines(file, StandardCharsets.UTF_8)) {
             number++;
             String[] words = line.split(" ");
-            require(words.length == 2, file + " line " + number + ": not \"user uid\"");
+            require(words.length == 2, file + " line " + number + ": expected \"user uid\"");
             int uid = Integer.parseInt(words[1]);
-            require(isOurs(uid), file + " line " + number + ": uid " + uid + " is not from " + FIRST + " to " + LAST);
-            require(!found.containsValue(uid), file + " line " + number + ": uid " + uid + " is given twice");
+            require(isOurs(uid), file + " line " + number + ": uid " + uid + " is outside the range " + FIRST + " to " + LAST);
+            require(!found.containsValue(uid), file + " line " + number + ": uid " + uid + " is assigned twice");
             found.put(Owner.parse(words[0]), uid);
         }
         return found;
@@ -158,7 +158,7 @@ final class Uids {
     private synchronized Optional<Integer> leave(Owner user) throws IOException {
         Optional<Integer> uid = Optional.ofNullable(uids.get(user));
         if (uid.isPresent() && !leaving.add(user))
-            throw new IOException("what " + user + " has left is being removed already");
+            throw new IOException("the files and processes of " + user + " are already being removed");
         return uid;
     }
 
@@ -217,7 +217,7 @@ final class Uids {
             int uid = FIRST + (first + i) % all;
             if (!taken.contains(uid) && SystemAccounts.of(uid).isEmpty()) return uid;
         }
-        throw new IOException("every uid from " + FIRST + " to " + LAST + " is taken");
+        throw new IOException("all uids from " + FIRST + " to " + LAST + " are in use");
     }
 
     /// Uids of that range which belong to somebody already. Directory services are asked for single ones only: listing

@@ -109,7 +109,7 @@ final class UnixSockets {
 
     private static IOException failed(String call, MemorySegment state) {
         return new IOException(
-                "the kernel doesn't tell about unix sockets: " + call + ", errno " + (int) ERRNO.get(state, 0L));
+                "could not get the list of Unix sockets from the kernel: " + call + " failed with errno " + (int) ERRNO.get(state, 0L));
     }
 
     private static void write(ByteBuffer out) {
@@ -127,10 +127,9 @@ final class UnixSockets {
             short type = in.getShort(start + 4);
             if (type == DONE) return false;
             if (type == ERROR)
-                throw new IOException("the kernel doesn't tell about unix sockets: errno " + -in.getInt(start + HEADER)
-                        + "; its module unix_diag is needed");
+                throw new IOException("could not get the list of Unix sockets from the kernel: errno " + -in.getInt(start + HEADER) + "; load the kernel module unix_diag");
             if (length < MESSAGE || length > in.remaining() || all.size() >= SOCKETS_MOST)
-                throw new IOException("what the kernel tells about unix sockets is not understood");
+                throw new IOException("could not parse the kernel's list of Unix sockets");
             socket(in.slice(start, length).order(in.order()), all);
             in.position(Math.min(in.limit(), start + padded(length)));
         }

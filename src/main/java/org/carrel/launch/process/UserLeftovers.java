@@ -21,7 +21,7 @@ final class UserLeftovers {
 
     /// With that user's own rights, so that it can do no harm to anybody else.
     static void remove(int uid) throws IOException {
-        if (!Uids.isOurs(uid)) throw new IOException("uid " + uid + " is none that sessions run with");
+        if (!Uids.isOurs(uid)) throw new IOException("uid " + uid + " is not one of the uids that Carrel uses for sessions");
         List<String> command = new ArrayList<>(Spawn.dropTo(uid));
         command.addAll(List.of("/bin/sh", "-c", REMOVE, "carrel-traces", Integer.toString(uid)));
         ProcessBuilder builder = new ProcessBuilder(command)
@@ -34,14 +34,14 @@ final class UserLeftovers {
         try {
             if (!process.waitFor(PATIENCE)) {
                 process.destroyForcibly();
-                throw new IOException("what uid " + uid + " has left takes too long to be removed");
+                throw new IOException("removing the temporary files of uid " + uid + " timed out");
             }
             if (process.exitValue() != 0)
-                throw new IOException("what uid " + uid + " has left can't be removed: look in /tmp");
+                throw new IOException("could not remove the temporary files of uid " + uid + "; check /tmp");
         } catch (InterruptedException e) {
             process.destroyForcibly();
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while removing what uid " + uid + " has left", e);
+            throw new IOException("interrupted while removing the temporary files of uid " + uid, e);
         }
     }
 }

@@ -79,12 +79,12 @@ final class UserProgram implements AutoCloseable {
     /// As it ended.
     int status(String otherwise) throws IOException, InterruptedException {
         if (!process.waitFor(END_PATIENCE.toSeconds(), TimeUnit.SECONDS))
-            throw new IOException(otherwise + ": " + name + " doesn't end");
+            throw new IOException(otherwise + ": " + name + " timed out");
         return process.exitValue();
     }
 
     IOException failure(String otherwise, int status) throws IOException {
-        return new IOException(otherwise + ": " + (said().isEmpty() ? name + " ended with " + status : said()));
+        return new IOException(otherwise + ": " + (said().isEmpty() ? name + " exited with status " + status : said()));
     }
 
     /// Asks it to end, when it doesn't by itself.

@@ -35,12 +35,12 @@ record UserRemoval(boolean apart) {
         try {
             if (!process.waitFor(DELETE_PATIENCE)) {
                 process.destroyForcibly();
-                throw new IOException("emptying " + directory + " took more than " + DELETE_PATIENCE);
+                throw new IOException("deleting the contents of " + directory + " timed out after " + DELETE_PATIENCE);
             }
-            if (process.exitValue() != 0) log.warn("not empty directory={} status={}", directory, process.exitValue());
+            if (process.exitValue() != 0) log.warn("could not delete the contents of a directory directory={} status={}", directory, process.exitValue());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while emptying " + directory, e);
+            throw new IOException("interrupted while deleting the contents of " + directory, e);
         }
     }
 }

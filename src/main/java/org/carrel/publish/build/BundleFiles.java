@@ -30,7 +30,7 @@ record BundleFiles(Path top) {
     Optional<byte[]> bytes(String name, int most) throws IOException, PublishRefusal {
         if (!has(name)) return Optional.empty();
         if (Files.size(top.resolve(name)) > most)
-            throw new PublishRefusal(413, name + " may have " + (most >> 20) + " MiB");
+            throw new PublishRefusal(413, name + " is larger than the limit of " + (most >> 20) + " MiB");
         return Optional.of(Files.readAllBytes(top.resolve(name)));
     }
 
@@ -50,7 +50,7 @@ record BundleFiles(Path top) {
         if (has(name) || isModule) return name;
         if (!name.isEmpty())
             throw new PublishRefusal(
-                    400, "manifest.json names " + name + " as the main file, which isn't in the bundle; add it");
+                    400, "manifest.json specifies " + name + " as the main file, but the bundle does not contain that file; add it and publish again");
         List<String> there;
         try (Stream<Path> all = Files.list(top)) {
             there = all.map(it -> String.valueOf(it.getFileName()))
@@ -63,6 +63,6 @@ record BundleFiles(Path top) {
                 .flatMap(usual -> there.stream().filter(usual.asMatchPredicate()))
                 .findFirst()
                 .orElseThrow(() -> new PublishRefusal(
-                        400, "the bundle has no main file; add one: " + String.join(", ", mode.usualEntries())));
+                        400, "the bundle has no main file; add one of these: " + String.join(", ", mode.usualEntries())));
     }
 }

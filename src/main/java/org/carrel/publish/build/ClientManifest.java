@@ -34,7 +34,7 @@ record ClientManifest(
         if (mode == PublishedKind.QUARTO_SHINY && engines.equals(List.of("jupyter")))
             throw new PublishRefusal(
                     400,
-                    "Quarto with Shiny for Python doesn't run here; render it, and publish the app.py that it makes");
+                    "Quarto documents that use Shiny for Python are not supported;" + " render the document yourself, and publish the generated app.py");
         boolean isQuarto = mode.needs(Tool.QUARTO);
         if (isQuarto) tools.put(Tool.QUARTO, VersionWish.ANY);
         if (mode.needs(Tool.R)
@@ -73,7 +73,7 @@ record ClientManifest(
         } catch (IOException _) {
             // said below
         }
-        throw new PublishRefusal(400, name + " is no JSON object; have it written anew, and publish again");
+        throw new PublishRefusal(400, name + " is not a valid JSON object; regenerate the file and publish again");
     }
 
     /// Empty for all that is no text.

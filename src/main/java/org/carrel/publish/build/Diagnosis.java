@@ -108,8 +108,7 @@ final class Diagnosis {
     }
 
     private static String noDistribution(String requirement) {
-        return "no index that the server reaches has " + shown(requirement)
-                + " for this Python; name another version in the requirements";
+        return "no package index that the server can reach has " + shown(requirement) + " for the server's Python version; specify a different version in the requirements file";
     }
 
     /// Configure scripts look for much that they can do without: the last one counts, and a program only if it is
@@ -118,10 +117,9 @@ final class Diagnosis {
         for (Pattern pattern : LACKING)
             for (String name : found(pattern, lines).toList().reversed()) {
                 Optional<String> debian = debian(name);
-                if (debian.isPresent()) return Optional.of("the machine lacks " + name + install(debian.get()));
+                if (debian.isPresent()) return Optional.of("the server is missing " + name + install(debian.get()));
                 if (name.contains(".") || name.startsWith("-l"))
-                    return Optional.of("the machine lacks " + shown(name) + "; an administrator finds its package with:"
-                            + " apt-file search " + shown(name.replaceFirst("^-l(.*)", "lib$1.so")));
+                    return Optional.of("the server is missing " + shown(name) + "; an administrator can find the system package to install with: apt-file search " + shown(name.replaceFirst("^-l(.*)", "lib$1.so")));
             }
         return Optional.empty();
     }
@@ -144,7 +142,7 @@ final class Diagnosis {
                 .filter(it -> !it.equals("build-essential"))
                 .distinct()
                 .collect(Collectors.joining(" "));
-        return ". It says that it needs " + shown(named.get()) + (debian.isEmpty() ? "" : install(shown(debian)));
+        return ". The package lists these system requirements: " + shown(named.get()) + (debian.isEmpty() ? "" : install(shown(debian)));
     }
 
     /// R says the cause first, and then what follows from it; Python says it last.
@@ -153,7 +151,7 @@ final class Diagnosis {
                 .filter(index -> ERROR.matcher(lines.get(index)).find())
                 .boxed()
                 .toList();
-        if (errors.isEmpty()) return lines.isEmpty() ? "it said nothing" : shown(lines.getLast());
+        if (errors.isEmpty()) return lines.isEmpty() ? "the command printed no output" : shown(lines.getLast());
         boolean isPython = lines.stream().anyMatch(line -> line.contains("Traceback (most recent call last)"));
         int first = isPython ? errors.getLast() : errors.getFirst();
         Stream<String> more = lines.stream()

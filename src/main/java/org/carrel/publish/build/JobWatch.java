@@ -61,10 +61,10 @@ final class JobWatch {
             for (long looks = 1; job.life() instanceof Life.Alive; looks++) {
                 read(output);
                 if (time.instant().isAfter(site.deadline()))
-                    throw beyond("the " + rules.buildTimeout().toSeconds() + " s that a build has", "build-timeout");
+                    throw beyond("the build timeout of " + rules.buildTimeout().toSeconds() + " s", "build-timeout");
                 if (disk.getUsableSpace() < floor)
                     throw new PublishRefusal(
-                            507, what + " was ended, since the server's disk is full; ask an administrator");
+                            507, what + " was stopped because the server's disk is full; contact an administrator");
                 if (looks % MEASURE_EVERY.dividedBy(LOOK_EVERY) == 0
                         && job.usage().pssBytes() > rules.buildMemoryBytes()) throw beyondMemory();
                 Thread.sleep(LOOK_EVERY);
@@ -75,7 +75,7 @@ final class JobWatch {
         // the kernel may have ended the shell that would tell
         int status = job.life() instanceof Life.Exited(var told) ? told : KILLED;
         if (status == 0) return;
-        if (status == FILE_TOO_LARGE || said(DISK)) throw beyond("the room on the disk that it may take", "size");
+        if (status == FILE_TOO_LARGE || said(DISK)) throw beyond("the disk space limit", "size");
         if (status == KILLED || said(MEMORY)) throw beyondMemory();
         throw new JobFailure(what + " failed: " + Diagnosis.of(List.copyOf(last)));
     }
@@ -86,7 +86,7 @@ final class JobWatch {
             printed += count;
             if (printed > PRINTED_MOST)
                 throw new PublishRefusal(
-                        400, what + " printed more than " + (PRINTED_MOST >> 20) + " MiB; make it say less");
+                        400, what + " printed more than " + (PRINTED_MOST >> 20) + " MiB of output; reduce the output and publish again");
             for (int i = 0; i < count; i++)
                 if (bytes[i] == '\n' || bytes[i] == '\r') endLine();
                 else if (line.size() < LINE_MOST) line.write(bytes[i]);
@@ -107,13 +107,12 @@ final class JobWatch {
     }
 
     private PublishRefusal beyondMemory() {
-        return beyond((rules.buildMemoryBytes() >> 20) + " MiB of memory", "build-memory");
+        return beyond("the " + (rules.buildMemoryBytes() >> 20) + " MiB memory limit", "build-memory");
     }
 
     private PublishRefusal beyond(String bound, String setting) {
         return new PublishRefusal(
                 400,
-                what + " needs more than " + bound + "; ask an administrator to raise publishing." + setting
-                        + ". Packages that were installed before are kept");
+                what + " exceeded " + bound + "; ask an administrator to raise publishing." + setting + ". Packages that are already installed are kept");
     }
 }

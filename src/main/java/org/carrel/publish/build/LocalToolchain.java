@@ -104,20 +104,20 @@ public final class LocalToolchain implements Toolchain {
     private static String using(InstalledTool chosen, String madeWith) {
         boolean isNear = madeWith.isEmpty() || chosen.version().shares(2, new Dotted(madeWith));
         return "Using " + chosen.tool() + " " + chosen.version()
-                + (isNear ? "." : ", the nearest here to the " + madeWith + " that the app was made with.");
+                + (isNear ? "." : ", the closest installed version to " + madeWith + ", which the app was developed with.");
     }
 
     /// Where there is none, what `command` names is there afterwards.
     @Override
     public Optional<String> obstacle(Release release, List<InstalledPackage> packages) throws InterruptedException {
         Optional<ReleaseRuntime> known = ReleaseRuntime.of(release);
-        if (known.isEmpty()) return Optional.of("its kind is one of a newer Carrel; upgrade this machine");
+        if (known.isEmpty()) return Optional.of("this kind of app requires a newer version of Carrel; upgrade this node");
         ReleaseRuntime runtime = known.get();
         try {
             String system = MachineSystem.ofThisMachine().name();
             if (!runtime.system().isEmpty() && !runtime.system().equals(system))
                 return Optional.of(
-                        "its packages are built for " + runtime.system() + ", and this machine is " + system);
+                        "the app's packages were built for " + runtime.system() + ", but this node runs " + system);
             if (runtime.mode().isPages()) require("perl");
             else if (runtime.mode().needsPandoc()) require("pandoc");
             Map<Tool, InstalledTool> tools = new EnumMap<>(Tool.class);
@@ -132,14 +132,14 @@ public final class LocalToolchain implements Toolchain {
         } catch (PublishRefusal lacking) {
             return Optional.of(lacking.sentence());
         } catch (IOException broken) {
-            return Optional.of("what starts it can't be written: " + broken.getMessage());
+            return Optional.of("could not write the app's startup scripts: " + broken.getMessage());
         }
     }
 
     private void require(String program) throws PublishRefusal {
         if (!machine.has(program))
             throw new PublishRefusal(
-                    400, program + " is not installed; an administrator installs it with: apt-get install " + program);
+                    400, program + " is not installed; ask an administrator to run: apt-get install " + program);
     }
 
     /// In any version: an update of the machine must not end its apps.
@@ -155,8 +155,7 @@ public final class LocalToolchain implements Toolchain {
         if (lacking.isEmpty()) return;
         throw new PublishRefusal(
                 400,
-                tool.tool() + " here lacks " + String.join(", ", lacking) + ", which the machine that built it has:"
-                        + " apt-get install "
+                tool.tool() + " on this node is missing " + String.join(", ", lacking) + ", which the app was built with; run: apt-get install "
                         + lacking.stream()
                                 .map(isR ? RLibrary::debian : PythonLibrary::debian)
                                 .collect(Collectors.joining(" ")));

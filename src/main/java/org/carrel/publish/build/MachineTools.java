@@ -68,7 +68,7 @@ final class MachineTools {
                 known.put(edition, found);
                 all.add(found);
             } catch (IOException broken) {
-                log.warn("not used for published apps program={} cause=\"{}\"", program, broken.getMessage());
+                log.warn("could not use a program for published apps program={} cause=\"{}\"", program, broken.getMessage());
             }
         }
         return all;
@@ -96,10 +96,10 @@ final class MachineTools {
         builder.environment().putAll(Map.of("PATH", String.join(":", PATH), "HOME", "/nonexistent"));
         Process process = builder.start();
         try {
-            if (!process.waitFor(PATIENCE)) throw new IOException("no answer in " + PATIENCE.toSeconds() + " s");
+            if (!process.waitFor(PATIENCE)) throw new IOException("no response within " + PATIENCE.toSeconds() + " s");
             List<String> lines = process.inputReader().lines().toList();
             if (lines.isEmpty() || !VERSION.matcher(lines.getFirst()).matches())
-                throw new IOException("it doesn't say its version");
+                throw new IOException("the program did not report its version");
             return new InstalledTool(
                     tool,
                     program,

@@ -98,9 +98,9 @@ enum PublishedKind {
                 .orElseThrow(() -> new PublishRefusal(
                         400,
                         (word.isEmpty()
-                                        ? "manifest.json names no appmode"
-                                        : "apps of the kind " + shown + " don't run here")
-                                + "; these do: "
+                                        ? "manifest.json does not specify an appmode"
+                                        : "the appmode " + shown + " is not supported")
+                                + "; the supported appmodes are: "
                                 + Stream.of(values()).map(PublishedKind::word).collect(Collectors.joining(", "))));
     }
 

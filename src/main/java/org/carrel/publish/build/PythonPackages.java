@@ -54,7 +54,7 @@ record PythonPackages(PythonLibrary library, Workshop workshop, String builtFor,
         if (isOfAnotherMachine(key)) key = ArchiveStore.digest(text + "\n" + library.names());
         Optional<Digest> cached = workshop.files().cached(key);
         workshop.log()
-                .say(cached.isPresent() ? "The Python packages are in the cache." : "Installing the Python packages.");
+                .say(cached.isPresent() ? "Using the cached Python packages." : "Installing the Python packages.");
         if (cached.isPresent()) return listed(key, cached.get());
         BuildStep step = BuildStep.of(
                         "installing the Python packages", "python3", "install.py", also.toArray(String[]::new))
@@ -70,7 +70,7 @@ record PythonPackages(PythonLibrary library, Workshop workshop, String builtFor,
                     Stream.concat(names(lines), also.stream()).distinct().toList();
             if (!names.stream().allMatch(library::has)) throw failed.refusal();
             workshop.log()
-                    .say(failed.refusal().sentence() + ".\nThe machine has all that are named: taking its versions.");
+                    .say(failed.refusal().sentence() + ".\nAll required packages are already installed on the" + " server. Using the server's versions instead.");
             return names.stream().map(name -> ofMachine(name, "")).toList();
         }
     }

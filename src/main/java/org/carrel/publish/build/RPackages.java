@@ -59,7 +59,7 @@ final class RPackages {
         List<InstalledPackage> all =
                 provided.values().stream().map(Provided::it).toList();
         long own = all.stream().filter(it -> it.archive().isEmpty()).count();
-        log.say("R packages: " + all.size() + ", of which the machine has " + own + ".");
+        log.say("R packages: " + all.size() + " needed, " + own + " of them already installed on the server.");
         return all;
     }
 
@@ -69,10 +69,9 @@ final class RPackages {
         if (!underWay.add(name) || underWay.size() > DEPTH_MOST)
             throw new PublishRefusal(
                     400,
-                    "these packages need each other without end: " + String.join(", ", underWay)
-                            + "; have the list of packages written anew");
+                    "these packages have circular or too deeply nested dependencies: " + String.join(", ", underWay) + "; regenerate the app's package list");
         if (provided.size() > 2 * RLock.PACKAGES_MOST)
-            throw new PublishRefusal(413, "the app's packages need too many others; leave out what it doesn't need");
+            throw new PublishRefusal(413, "the app's packages have too many dependencies;" + " remove the packages that the app does not need");
         RPackage wanted = lock.packages().get(name);
         Provided made = wanted == null ? unnamed(name, least) : named(wanted);
         underWay.remove(name);
@@ -88,12 +87,12 @@ final class RPackages {
                 case Repositories repositories -> fromRepository(wanted, repositories, own);
                 case RPackage.GitHub(var address, var _) -> cachedOrInstalled(new Offer(wanted, address));
                 case RPackage.Elsewhere _, RPackage.Machine _ ->
-                    instead(wanted, own.orElseThrow(() -> unreachable(wanted)), "is in no repository");
+                    instead(wanted, own.orElseThrow(() -> unreachable(wanted)), "is not from a repository");
             };
         } catch (JobFailure failed) {
             if (own.isEmpty() || wanted.from() instanceof RPackage.GitHub) throw failed.refusal();
             log.say(failed.refusal().sentence() + ".");
-            return instead(wanted, own.get(), "can't be installed");
+            return instead(wanted, own.get(), "could not be installed");
         }
     }
 
@@ -116,9 +115,9 @@ final class RPackages {
         Optional<Offer> current = offers(repositories).current(wanted.name());
         if (own.isPresent()
                 && current.filter(it -> isNearer(it.it(), own.get(), wanted)).isEmpty())
-            return instead(wanted, own.get(), "isn't in the repository");
+            return instead(wanted, own.get(), "is not in the repository");
         Offer other = current.orElseThrow(() -> nowhere(wanted.toString(), wanted.name(), repositories));
-        log.say(wanted + " isn't in the repository: taking its " + other.it().version() + ".");
+        log.say(wanted + " is not in the repository. Using the repository's version " + other.it().version() + " instead.");
         return cachedOrInstalled(other);
     }
 
@@ -140,7 +139,7 @@ final class RPackages {
 
     private Provided instead(RPackage wanted, RPackage own, String why)
             throws IOException, PublishRefusal, InterruptedException {
-        log.say(wanted + " " + why + ": taking the machine's " + own.version() + ".");
+        log.say(wanted + " " + why + ". Using the server's version " + own.version() + " instead.");
         return ofMachine(own);
     }
 
@@ -222,20 +221,17 @@ final class RPackages {
 
     private static PublishRefusal nowhere(String shown, String name, Repositories repositories) {
         String where = repositories.addresses().isEmpty()
-                ? "the repositories that the machine's R names"
+                ? "the repositories configured for R on the server"
                 : String.join(", ", repositories.addresses()).replaceAll("//[^/]*@", "//");
         return new PublishRefusal(
                 400,
-                "the R package " + shown + " is neither on this machine nor to be had from " + where
-                        + "; install it from a repository that the server reaches and publish again, or ask an"
-                        + " administrator for it: apt-get install " + RLibrary.debian(name));
+                "the R package " + shown + " is not installed on the server and is not available from " + where + "; install the package from a repository that the server can reach and" + " publish again, or ask an administrator to run: apt-get install " + RLibrary.debian(name));
     }
 
     private static PublishRefusal unreachable(RPackage wanted) {
         String kind = wanted.from() instanceof RPackage.Elsewhere(var it) && !it.isEmpty() ? it : "unknown";
         return new PublishRefusal(
                 400,
-                "the R package " + wanted + " comes from a place that the server can't fetch it from (" + kind
-                        + "); install it from a repository or a public commit on GitHub, and publish again");
+                "the R package " + wanted + " was installed from a source that the server cannot download from (" + kind + "); install the package from a repository or a public GitHub commit, and publish again");
     }
 }

@@ -56,11 +56,9 @@ enum Tool {
     String lacking(String wanted, List<Dotted> there) {
         String place = "/opt/" + directory() + "/VERSION";
         if (there.isEmpty())
-            return title + " is not installed; an administrator installs it "
-                    + (debian.isEmpty() ? "in " + place : "with: apt-get install " + debian);
-        return "the app needs " + title + " " + wanted + ", and this machine has "
-                + there.stream().map(Dotted::text).distinct().collect(Collectors.joining(", "))
-                + "; publish it for one of those, or ask an administrator to install it in " + place;
+            return title + " is not installed; ask an administrator to "
+                    + (debian.isEmpty() ? "install it in " + place : "run: apt-get install " + debian);
+        return "the app requires " + title + " " + wanted + ", but this server only has " + there.stream().map(Dotted::text).distinct().collect(Collectors.joining(", ")) + "; publish the app for an installed version, or ask an" + " administrator to install the required version in " + place;
     }
 
     @Override

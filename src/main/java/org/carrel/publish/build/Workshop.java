@@ -59,7 +59,7 @@ record Workshop(
             try (Errand job = errands.begin((id, endpoint) -> spec(id, endpoint, step, variables))) {
                 watch.follow(job);
             } catch (LaunchException failed) {
-                throw new PublishRefusal(503, step.what() + " could not begin: " + failed.getMessage());
+                throw new PublishRefusal(503, step.what() + " could not be started: " + failed.getMessage());
             }
             // only now, when nothing of it can write any more
             return files().keep(outlet);
