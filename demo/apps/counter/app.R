@@ -1,9 +1,9 @@
-# Two counters that tell what was lost: one lives in the R process, one in the page's session with it. A process that
-# went and came back shows in the first, a page that was connected anew shows in the second.
+# Two counters that show whether state was lost. The first is stored in the R process and resets when the process
+# restarts. The second is stored in the page's Shiny session and resets when the page gets a new Shiny session.
 library(shiny)
 
-total <- 0 # of the process: survives a reload of the page
-pages <- 0 # that were connected anew: a page that only lost its connection for a while isn't
+total <- 0 # stored in the process, so it survives a page reload
+pages <- 0 # new Shiny sessions; a page that reconnects after an interruption is not counted again
 
 ui <- fluidPage(
   title = "Counter", lang = "en", role = "main",
@@ -14,11 +14,11 @@ ui <- fluidPage(
   tags$h1("Counter"),
   actionButton("count", "Count", class = "btn-primary"),
   tags$dl(
-    tags$dt("in this R process"), tags$dd(textOutput("total", inline = TRUE)),
-    tags$dt("in this page"), tags$dd(textOutput("page", inline = TRUE)),
-    tags$dt("pages so far"), tags$dd(textOutput("pages", inline = TRUE)),
-    tags$dt("process id"), tags$dd(textOutput("pid", inline = TRUE)),
-    tags$dt("signed in as"), tags$dd(textOutput("user", inline = TRUE))
+    tags$dt("Clicks in this R process"), tags$dd(textOutput("total", inline = TRUE)),
+    tags$dt("Clicks on this page"), tags$dd(textOutput("page", inline = TRUE)),
+    tags$dt("Page loads"), tags$dd(textOutput("pages", inline = TRUE)),
+    tags$dt("Process ID"), tags$dd(textOutput("pid", inline = TRUE)),
+    tags$dt("Signed in as"), tags$dd(textOutput("user", inline = TRUE))
   )
 )
 

@@ -1,5 +1,5 @@
 title: Counter
-description: Counts in the R process and in the page, so that you see at once if either was lost.
+description: Keeps one counter in the R process and one in the page, so you can see whether either was restarted.
 memory: 400M
 managers: [ben]
 choices:

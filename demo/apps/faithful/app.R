@@ -9,15 +9,15 @@ ui <- fluidPage(
     .irs.irs--shiny .irs-single { background: #2f6f8f; }
     #histogram img { max-width: 100%; }
   "))),
-  tags$header(tags$h1("Old Faithful"), tags$p("How long the geyser erupts, in 272 observations.")),
+  tags$header(tags$h1("Old Faithful"), tags$p("272 observed eruptions of the Old Faithful geyser.")),
   sidebarLayout(
     tags$aside(class = "col-sm-4", wellPanel(
       sliderInput("bins", "Number of bins", min = 1, max = 50, value = 25),
       selectInput("what", "Show", selectize = FALSE, c(
-        "Length of an eruption (min)" = "eruptions",
-        "Wait for the next one (min)" = "waiting"
+        "Eruption duration (min)" = "eruptions",
+        "Time until the next eruption (min)" = "waiting"
       )),
-      checkboxInput("density", "Draw the density", value = FALSE)
+      checkboxInput("density", "Show density curve", value = FALSE)
     )),
     mainPanel(
       plotOutput("histogram", height = "360px"),
@@ -36,7 +36,7 @@ server <- function(input, output, session) {
       par(mar = c(4.2, 4.2, 1, 1), las = 1)
       hist(x,
         breaks = breaks, freq = !input$density, col = "#2f6f8f", border = "white", main = NULL,
-        xlab = if (input$what == "eruptions") "Length of an eruption (min)" else "Wait for the next one (min)"
+        xlab = if (input$what == "eruptions") "Eruption duration (min)" else "Time until the next eruption (min)"
       )
       if (input$density) lines(density(x), col = "#c8553d", lwd = 3)
     },

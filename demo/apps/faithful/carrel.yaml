@@ -1,7 +1,7 @@
 title: Old Faithful
-description: A histogram with a slider. The eruptions of a geyser, real R behind it.
+description: An interactive histogram of geyser eruptions, computed in R.
 memory: 400M
-# sees who uses it, and plans courses with it
+# Managers can see who uses this app and schedule courses with it.
 managers: [ben]
-# ready before anybody asks
+# Keep one warm session ready, so that the app opens immediately.
 warm: {min-free: 1}

@@ -113,7 +113,7 @@ final class MemberStates {
                 name,
                 time.instant().minus(Duration.ofNanos(Math.max(0, System.nanoTime() - newest.atNanos()))));
         if (hint.isEmpty() && (before == null || before.hint().isPresent()))
-            log.warn("what a node says of itself makes no sense node={} id={}", name, id);
+            log.warn("received invalid status information from a node node={} id={}", name, id);
         read.put(id, new Read(words, newest, hint));
         return hint;
     }
@@ -124,14 +124,14 @@ final class MemberStates {
             OtherNode before = last.get(entry.getKey());
             if (before == null)
                 log.info(
-                        "node seen node={} id={} address={} state={}",
+                        "node discovered node={} id={} address={} state={}",
                         node.name(),
                         node.id(),
                         node.address(),
                         node.state().word());
             else if (before.state() != node.state())
                 log.info(
-                        "node state node={} state={} before={} phi={} silence_ms={}",
+                        "node state changed node={} state={} before={} phi={} silence_ms={}",
                         node.name(),
                         node.state().word(),
                         before.state().word(),
@@ -140,6 +140,6 @@ final class MemberStates {
                                 .orElse("-"),
                         node.phi().map(it -> it.silence().toMillis()).orElse(-1L));
         }
-        for (NodeName name : last.keySet()) if (!now.containsKey(name)) log.info("node gone node={}", name);
+        for (NodeName name : last.keySet()) if (!now.containsKey(name)) log.info("node left the cluster node={}", name);
     }
 }

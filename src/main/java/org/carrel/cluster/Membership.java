@@ -107,7 +107,7 @@ public final class Membership implements Probes.Answerer, Members, AutoCloseable
             } catch (IOException | RuntimeException failed) {
                 // the same cause is said once, however long it lasts
                 if (!said.equals(failed.toString()))
-                    log.warn("no membership yet, trying on cause=\"{}\"", failed.getMessage());
+                    log.warn("could not start cluster membership, will retry cause=\"{}\"", failed.getMessage());
                 said = failed.toString();
                 again = again.multipliedBy(2).compareTo(AGAIN_MOST) > 0 ? AGAIN_MOST : again.multipliedBy(2);
             } catch (InterruptedException e) {
@@ -144,7 +144,7 @@ public final class Membership implements Probes.Answerer, Members, AutoCloseable
             MembershipRun membershipRun =
                     new MembershipRun(parts, pekkoCluster, registry, book, memory, peerDiscovery, address, run);
             present = Optional.of(membershipRun);
-            log.info("membership open address={} run={}", pekkoCluster.address(), run);
+            log.info("cluster membership started address={} run={}", pekkoCluster.address(), run);
             while (!closed && membershipRun.goesOn()) pause(membershipRun.untilNext());
             if (closed && leaves && membershipRun.isMember()) pekkoCluster.leave(Duration.ofSeconds(3));
         } finally {
@@ -156,7 +156,7 @@ public final class Membership implements Probes.Answerer, Members, AutoCloseable
         try {
             return memory.nextRun();
         } catch (IOException full) {
-            log.warn("can't write down who is a member directory={} cause={}", parts.directory(), full.toString());
+            log.warn("could not save the member list directory={} cause={}", parts.directory(), full.toString());
             return TimeUnit.MILLISECONDS.toSeconds(parts.time().millis()) & 0x3fff_ffff; // later than any count of runs
         }
     }
@@ -220,7 +220,7 @@ public final class Membership implements Probes.Answerer, Members, AutoCloseable
         if (node == null || membershipRun.isEmpty()) return new Forgot.Unknown();
         if (node.state() != OtherNode.State.UNREACHABLE) return new Forgot.Reachable();
         membershipRun.get().forget(node.address());
-        log.info("node forgotten node={} id={} address={}", name, node.id(), node.address());
+        log.info("node removed from the cluster node={} id={} address={}", name, node.id(), node.address());
         return new Forgot.Done();
     }
 

@@ -42,7 +42,7 @@ final class MembershipFile {
         for (String line : lines()) {
             int space = line.indexOf(' ');
             if (space > 0 && !read(line.substring(0, space), line.substring(space + 1), found))
-                log.warn("line of {} passed over length={}", file, line.length());
+                log.warn("ignored an invalid line in {} length={}", file, line.length());
         }
         doors = List.copyOf(found);
     }
@@ -50,7 +50,7 @@ final class MembershipFile {
     private List<String> lines() {
         try {
             if (Files.size(file) > BYTES_MOST) {
-                log.warn("{} is larger than it ever is written; it is passed over", file);
+                log.warn("{} exceeds the size limit and is ignored", file);
                 return List.of();
             }
             return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
@@ -59,7 +59,7 @@ final class MembershipFile {
         } catch (NoSuchFileException first) {
             return List.of();
         } catch (IOException unreadable) {
-            log.warn("{} can't be read, this node looks for the others anew cause={}", file, unreadable.toString());
+            log.warn("could not read {}, so this node will discover its peers again cause={}", file, unreadable.toString());
             return List.of();
         }
     }

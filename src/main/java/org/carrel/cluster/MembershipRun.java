@@ -106,7 +106,7 @@ final class MembershipRun {
     /// One tick. @return whether there is to be another
     boolean goesOn() throws IOException {
         if (pekkoCluster.isOver()) {
-            log.info("membership ended by the others island={}", island);
+            log.info("this node was removed from the cluster by its peers island={}", island);
             return false;
         }
         peerDiscovery.look();
@@ -124,7 +124,7 @@ final class MembershipRun {
         waitedFor = "";
         if (member)
             log.info(
-                    "member island={} members={}",
+                    "this node is a cluster member island={} members={}",
                     island,
                     pekkoCluster.members().size());
     }
@@ -176,7 +176,7 @@ final class MembershipRun {
         switch (joinPlan.move()) {
             case Move.Stay() -> {}
             case Move.Wait(var why) -> {
-                if (!why.equals(waitedFor)) log.info("looking for others, waiting for {}", why);
+                if (!why.equals(waitedFor)) log.info("looking for other nodes, waiting for {}", why);
                 waitedFor = why;
             }
             case Move.Join(var where, var theirs) -> {
@@ -192,14 +192,14 @@ final class MembershipRun {
     private void join(String where, String id) {
         joinedAt = System.nanoTime();
         island = id;
-        log.info("joining address={} island={}", where, id);
+        log.info("joining the cluster address={} island={}", where, id);
         pekkoCluster.join(where);
     }
 
     /// Ends this run; the next finds the other island remembered.
     private void merge(String where, Island theirs) {
         log.info(
-                "islands merge: this one restarts its membership island={} into={} at={} reachable={}",
+                "found another part of this cluster, rejoining to merge" + " with it island={} into={} at={} reachable={}",
                 island,
                 theirs.id(),
                 where,
@@ -311,7 +311,7 @@ final class MembershipRun {
         try {
             memory.put(id, doors);
         } catch (IOException full) {
-            log.warn("can't write down who is a member cause={}", full.toString());
+            log.warn("could not save the member list cause={}", full.toString());
         }
     }
 

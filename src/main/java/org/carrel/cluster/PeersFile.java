@@ -42,11 +42,11 @@ public final class PeersFile {
             if (readOf.filter(time::equals).isEmpty()) {
                 last = read();
                 readOf = Optional.of(time);
-                log.info("peers read file={} candidates={}", file, last.size());
+                log.info("peers file loaded file={} candidates={}", file, last.size());
             }
             complained = false;
         } catch (IOException unreadable) {
-            if (!complained) log.warn("peers-file can't be read file={} cause={}", file, unreadable.toString());
+            if (!complained) log.warn("could not read the peers file file={} cause={}", file, unreadable.toString());
             complained = true;
         }
         return last;
@@ -55,7 +55,7 @@ public final class PeersFile {
     private List<Candidate> read() throws IOException {
         Lines lines = read(file);
         for (Fault fault : lines.faults())
-            log.warn("line passed over file={} line={} cause=\"{}\"", file, fault.line(), fault.what());
+            log.warn("ignored an invalid line in the peers file file={} line={} cause=\"{}\"", file, fault.line(), fault.what());
         return lines.candidates();
     }
 

@@ -86,7 +86,7 @@ final class PekkoCluster implements AutoCloseable {
             system = ActorSystem.create(GossipActor.behaviour(setup.id(), said, setup.changed()), name, all);
         } catch (Exception refused) { // Scala doesn't declare its checked ones: on a starved machine a TimeoutException
             throw new IOException(
-                    "membership can't listen at " + setup.host() + ":" + setup.port() + ": " + root(refused), refused);
+                    "could not listen for cluster membership traffic on " + setup.host() + ":" + setup.port() + ": " + root(refused), refused);
         }
         cluster = Cluster.get(system);
         address = place(cluster.selfAddress());
@@ -244,7 +244,7 @@ final class PekkoCluster implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException slow) {
-            system.log().warn("membership ends slowly cause={}", slow.toString());
+            system.log().warn("cluster membership did not shut down in time cause={}", slow.toString());
         }
     }
 }

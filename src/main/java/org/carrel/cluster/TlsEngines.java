@@ -60,6 +60,6 @@ public final class TlsEngines implements SSLEngineProvider {
     private Option<Throwable> verify(String host, SSLSession session) {
         return source.isTrusted(session)
                 ? Option.empty()
-                : Option.apply(new SecurityException("no node of this cluster at " + host));
+                : Option.apply(new SecurityException("the host is not a node of this cluster: " + host));
     }
 }

@@ -21,46 +21,45 @@ import picocli.CommandLine.Option;
 @Command(
         name = "accounts",
         description = {
-            "Lists the users who would have an account of this machine by `sessions.accounts`, but still work with the"
-                    + " uid that Carrel gave them before.",
-            "With --adopt their files are given to their accounts. Nobody of them may have a session meanwhile."
+            "List the users who match a Linux account under `sessions.accounts`" + " but still use the uid that Carrel assigned to them earlier.",
+            "With --adopt, transfer the files of these users to their Linux accounts." + " None of these users may have a running session during the transfer."
         },
         footer = {"", "Example:", "  sudo carrel accounts", "  sudo carrel accounts --adopt"})
 public final class AccountsCommand implements Callable<Integer> {
-    @Option(names = "--config", paramLabel = "FILE", description = "Settings; default: the usual place.")
+    @Option(names = "--config", paramLabel = "FILE", description = "Settings file (default: carrel.yaml in the standard location).")
     private Optional<Path> file = Optional.empty();
 
-    @Option(names = "--adopt", description = "Give their files to their accounts, after a question.")
+    @Option(names = "--adopt", description = "Transfer each user's files to their Linux account, after asking for confirmation.")
     private boolean adopt;
 
-    @Option(names = "--yes", description = "Don't ask.")
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean yes;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (!Privileges.isRoot()) throw new IOException("only root can give files away: sudo carrel accounts");
+        if (!Privileges.isRoot()) throw new IOException("only root can change the owner of files; run: sudo carrel accounts");
         if (!(Configuration.here(file, Map.of(), KindRegistry.ofThisMachine().traits())
                         .load()
                 instanceof Loaded.Usable usable))
-            throw new IOException("the settings have errors, which `carrel check` lists");
+            throw new IOException("the settings file has errors; run `carrel check` to list them");
         Settings settings = usable.settings();
         HomeHandover handover = new HomeHandover(Launchers.directories(settings), Launchers.uids(settings));
         List<Change> due = handover.due();
         if (due.isEmpty()) {
-            System.out.println("Nobody's files are to be given to another account.");
+            System.out.println("No files need to be transferred to another account.");
             return 0;
         }
         for (Change change : due)
             System.out.println(change.home() + ": uid " + change.before() + " -> " + change.account() + " (uid "
                     + change.uid() + ")");
         if (!adopt) {
-            System.out.println("Next: carrel accounts --adopt gives these files to those accounts.");
+            System.out.println("Next: run `carrel accounts --adopt` to transfer these files to the accounts listed above.");
             return 0;
         }
         if (!yes && !isYes(CommandEnvironment.ofThisProcess(List::of)))
-            throw new IOException("nothing was changed; --yes goes on without a question");
+            throw new IOException("nothing was changed because the transfer was not" + " confirmed; use --yes to skip the confirmation");
         for (Change change : due) handover.make(change);
-        System.out.println("Done. Their next sessions run with their accounts.");
+        System.out.println("Files transferred. New sessions of these users will run under their Linux accounts.");
         return 0;
     }
 
@@ -68,7 +67,7 @@ public final class AccountsCommand implements Callable<Integer> {
         return environment.terminal()
                 && environment
                         .ask()
-                        .apply("Give these files to those accounts? [y/N] ")
+                        .apply("Transfer these files to the accounts listed above? [y/N] ")
                         .map(String::strip)
                         .filter(answer -> answer.equalsIgnoreCase("y") || answer.equalsIgnoreCase("yes"))
                         .isPresent();

@@ -41,20 +41,20 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "check",
-        description = "Say everything about the settings without starting anything; 1 when they hold an error.",
+        description = "Check the settings without starting Carrel. The exit status is 1 if they contain an error.",
         footer = {"", "Example:", "  carrel check /etc/carrel/carrel.yaml"})
 public final class CheckCommand implements Callable<Integer> {
-    @Parameters(index = "0", arity = "0..1", paramLabel = "FILE", description = "Settings; default: the usual place.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "FILE", description = "Settings file (default: carrel.yaml in the standard location).")
     private @Nullable Path file;
 
-    @Option(names = "--json", description = "Print what was found as JSON, for editors and other programs.")
+    @Option(names = "--json", description = "Print the results as JSON, for editors and other programs.")
     private boolean json;
 
     @Option(
             names = "--user",
             paramLabel = "NAME",
             description =
-                    "Say instead what this user would have: groups, apps and limits; 1 when nobody knows the name.")
+                    "Show the groups, apps and limits of this user instead of checking" + " the settings. The exit status is 1 if the user is not found.")
     private @Nullable String user;
 
     @Override
@@ -180,7 +180,7 @@ public final class CheckCommand implements Callable<Integer> {
                             .map(fault -> new Check.Fault(fault.line(), fault.what()))
                             .toList());
         } catch (IOException unreadable) {
-            return new Check.Contents(0, List.of(new Check.Fault(0, "can't be read: " + unreadable.getMessage())));
+            return new Check.Contents(0, List.of(new Check.Fault(0, "could not be read: " + unreadable.getMessage())));
         }
     }
 
@@ -218,7 +218,7 @@ public final class CheckCommand implements Callable<Integer> {
     }
 
     private static Optional<String> closed(Path path, String lacks) {
-        return Optional.of(path + " is closed to the users of sessions: chmod o+" + lacks + " " + path);
+        return Optional.of(path + " is not accessible to the users that sessions run as; run: chmod o+" + lacks + " " + path);
     }
 
     /// What isn't there is no matter of rights.

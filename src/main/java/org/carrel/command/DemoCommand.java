@@ -45,8 +45,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "demo",
         description = {
-            "Start Carrel on this machine with real apps and made-up users, for a first look.",
-            "Installs R with Shiny when it is missing and it may (root, apt). Ctrl-C stops the demo and its sessions."
+            "Run a demo of Carrel on this machine, with real apps and sample users.",
+            "If R or Shiny is missing, the demo installs it (this requires root" + " and apt). Press Ctrl-C to stop the demo and its sessions."
         },
         footer = {"", "Example:", "  carrel demo --port 8080 --password open-sesame"})
 public final class DemoCommand implements Callable<Integer> {
@@ -61,41 +61,41 @@ public final class DemoCommand implements Callable<Integer> {
             names = "--port",
             paramLabel = "PORT",
             defaultValue = "8080",
-            description = "Port on loopback; default ${DEFAULT-VALUE}.")
+            description = "Port to listen on, on localhost only (default: ${DEFAULT-VALUE}).")
     private int port;
 
     @Option(
             names = "--password",
             paramLabel = "P",
-            description = "Of all accounts; -: the first line of standard input; default: four random words, printed.")
+            description = "Password for all demo accounts. Use - to read the password from" + " standard input (default: four random words, which the demo prints).")
     private @Nullable String password;
 
-    @Option(names = "--no-install", description = "Install nothing; without R the built-in app is there.")
+    @Option(names = "--no-install", description = "Do not install any packages. Without R, the demo still offers its built-in app.")
     private boolean noInstall;
 
     @Option(
             names = "--state",
             paramLabel = "DIR",
-            description = "Where the demo keeps its things; default: the usual place.")
+            description = "Directory for the demo's data and logs (default: the standard state directory).")
     private @Nullable Path state;
 
     @Option(
             names = "--nodes",
             paramLabel = "N",
-            description = "Nodes of the cluster on this machine, 1 to 5; default 3 as root, else 1.")
+            description = "Number of cluster nodes to run on this machine, from" + " 1 to 5 (default: 3 as root, otherwise 1).")
     private @Nullable Integer nodes;
 
-    @Option(names = "--node", paramLabel = "I", hidden = true, description = "Be one of the others, from 2.")
+    @Option(names = "--node", paramLabel = "I", hidden = true, description = "Run as the additional node with this number (2 or higher).")
     private int node = 1;
 
-    @Option(names = "--sessions", paramLabel = "N", description = "Most sessions at once on each node; default 100.")
+    @Option(names = "--sessions", paramLabel = "N", description = "Maximum number of concurrent sessions on each node (default: 100).")
     private @Nullable Integer sessions;
 
     @Option(
             names = "--rserve-port",
             paramLabel = "PORT",
             description =
-                    "Port on loopback where programs reach R, if it has the package Rserve; 0: none; default 6311.")
+                    "Port on localhost for Rserve clients, or 0 to disable" + " Rserve. Requires the R package Rserve (default: 6311).")
     private @Nullable Integer rservePort;
 
     @Option(
@@ -103,12 +103,12 @@ public final class DemoCommand implements Callable<Integer> {
             paramLabel = "SECONDS",
             arity = "0..1",
             fallbackValue = "10",
-            description = "Kill Carrel with -9 every ${FALLBACK-VALUE} seconds while you work, and say what survived.")
+            description = "Kill Carrel with `kill -9` at this interval while you use it, and report" + " which sessions survived (default: ${FALLBACK-VALUE} seconds).")
     private @Nullable Integer killUs;
 
     @Option(
             names = {"-v", "--verbose"},
-            description = "Show the log here; at a terminal it is in a file else, and only errors are shown.")
+            description = "Print the log instead of writing it to a file.")
     private boolean verbose;
 
     @Mixin
@@ -182,8 +182,8 @@ public final class DemoCommand implements Callable<Integer> {
     /// @param seconds between two kills
     private int killing(int seconds) throws IOException, StartException, InterruptedException {
         if (seconds < SHORTEST_LIFE || seconds > LONGEST_LIFE)
-            return misused("--kill-us takes " + SHORTEST_LIFE + " to " + LONGEST_LIFE + " seconds");
-        if (port == 0) return misused("--kill-us needs one port for all its lives; give it with --port");
+            return misused("--kill-us must be between " + SHORTEST_LIFE + " and " + LONGEST_LIFE + " seconds");
+        if (port == 0) return misused("--kill-us requires a fixed port; set one with --port");
         String known = password == null ? DemoSettings.newPassword() : password;
         List<String> words = new ArrayList<>(List.of("demo", "--nodes", "1", "--port", Integer.toString(port)));
         if (noInstall) words.add("--no-install");
@@ -228,7 +228,7 @@ public final class DemoCommand implements Callable<Integer> {
     private static String firstLine() throws IOException, StartException {
         return TextFile.line(System.in)
                 .orElseThrow(() ->
-                        new StartException("--password - reads the password from standard input, which is empty"));
+                        new StartException("`--password -` reads the password from standard input, but standard input is empty"));
     }
 
     private DefaultPaths places() {
@@ -259,7 +259,7 @@ public final class DemoCommand implements Callable<Integer> {
     }
 
     private static Optional<String> rserveObstacle(DemoSettings demo, KindRegistry plugIns) {
-        return demo.rserve().flatMap(plugIns::obstacle).map(why -> why + ". The demo goes on without Rserve");
+        return demo.rserve().flatMap(plugIns::obstacle).map(why -> why + ". The demo continues without Rserve");
     }
 
     static void writeUsers(DemoSettings demo, PasswordHash hash) throws IOException {
@@ -355,8 +355,7 @@ public final class DemoCommand implements Callable<Integer> {
             int left = server.agent().stopAll(new End.Stopped("the end of the demo"), FAREWELL);
             others.end();
             if (left > 0)
-                System.out.println("carrel: still running after " + FAREWELL.toSeconds() + " s: " + left
-                        + "; the next start adopts them");
+                System.out.println("carrel: " + left + " sessions are still running after " + FAREWELL.toSeconds() + " s; Carrel will adopt them the next time the demo starts");
         }
     }
 }

@@ -90,7 +90,7 @@ final class DemoNodes {
         long deadline = System.nanoTime() + FAREWELL.toNanos();
         for (Other other : started)
             if (!other.process().waitFor(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS))
-                System.out.println("carrel: " + other.node().name() + " still runs, process "
+                System.out.println("carrel: node " + other.node().name() + " has not stopped yet; its process ID is "
                         + other.process().pid());
     }
 
@@ -101,7 +101,7 @@ final class DemoNodes {
             try {
                 for (int silent = 0; silent < MOST_SILENT_LOOKS; silent = serves(first) ? 0 : silent + 1)
                     TimeUnit.NANOSECONDS.sleep(LOOK.toNanos());
-                log.info("the demo's first node has gone, so this one ends");
+                log.info("stopping this node because the demo's first node is no longer running");
                 System.exit(0);
             } catch (InterruptedException ending) {
                 Thread.currentThread().interrupt();

@@ -20,7 +20,7 @@ record DemoRserve(int port, boolean asked) {
 
     DemoRserve {
         if (port < 0 || port > LAST_PORT)
-            throw new IllegalArgumentException("--rserve-port takes 0 (none) to " + LAST_PORT + ", not " + port);
+            throw new IllegalArgumentException("--rserve-port must be between 0 (no Rserve) and " + LAST_PORT + ", not " + port);
     }
 
     /// @param asked by the user
@@ -39,10 +39,9 @@ record DemoRserve(int port, boolean asked) {
             probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             return this;
         } catch (IOException taken) {
-            String who = "port " + port + " can't be had for Rserve (" + taken.getMessage()
-                    + "); who has it: ss -ltnp 'sport = :" + port + "'";
-            if (asked) throw new StartException(who + "; use another: --rserve-port PORT; or none: --rserve-port 0");
-            say.accept(who + ". The demo goes on without Rserve; to have it: --rserve-port PORT");
+            String who = "could not open port " + port + " for Rserve (" + taken.getMessage() + "). To see which process uses the port, run: ss -ltnp 'sport = :" + port + "'";
+            if (asked) throw new StartException(who + ". Choose another port with --rserve-port PORT, or disable Rserve with --rserve-port 0");
+            say.accept(who + ". The demo continues without Rserve; choose another port with --rserve-port PORT");
             return new DemoRserve(0, false);
         }
     }
@@ -58,9 +57,9 @@ record DemoRserve(int port, boolean asked) {
 
     /// for people, to be printed below the portal's address
     List<String> lines(int nodes) {
-        String where = nodes == 1 ? "" : " on each of " + nodes + " nodes";
+        String where = nodes == 1 ? "" : " (runs on all " + nodes + " nodes)";
         return List.of(
-                "R for programs localhost:" + port + ", an Rserve" + where,
-                "  such as      Rscript -e 'library(RSclient); RS.eval(RS.connect(port = " + port + "), 6 * 7)'");
+                "Rserve         localhost:" + port + ", for R clients" + where,
+                "  for example  Rscript -e 'library(RSclient); RS.eval(RS.connect(port = " + port + "), 6 * 7)'");
     }
 }

@@ -43,8 +43,7 @@ final class DemoSurvey {
     record Survived(int sessions, int sessionsKept, int pages, int pagesBack) {
         @Override
         public String toString() {
-            return sessionsKept + " of " + sessions + " sessions go on, the same processes · " + pagesBack + " of "
-                    + pages + " live pages are back";
+            return sessionsKept + " of " + sessions + " sessions survived in the same process · " + pagesBack + " of " + pages + " open pages reconnected";
         }
     }
 
@@ -101,6 +100,6 @@ final class DemoSurvey {
     private int openPages() throws IOException {
         for (String line : ApiClient.anonymous(address).text("/metrics").split("\n"))
             if (line.startsWith(OPEN_PAGES)) return (int) Double.parseDouble(line.substring(OPEN_PAGES.length()));
-        throw new IOException("/metrics doesn't tell " + OPEN_PAGES.strip());
+        throw new IOException("/metrics does not contain the metric " + OPEN_PAGES.strip());
     }
 }

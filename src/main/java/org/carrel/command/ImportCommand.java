@@ -8,7 +8,7 @@ import picocli.CommandLine.Spec;
 /// Each system whose settings are understood is a command below this one.
 @Command(
         name = "import",
-        description = "Say in Carrel's settings what those of another system said.",
+        description = "Convert the configuration of another system to Carrel settings.",
         synopsisSubcommandLabel = "SYSTEM",
         subcommands = {ImportShinyProxyCommand.class, ImportShinyServerCommand.class, ImportPoolEnvCommand.class},
         footer = {

@@ -15,8 +15,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "pool-env",
         description = {
-            "Print the part of carrel.yaml that the environment of the older RStudio pool service, and of its proxy, comes",
-            "to; on standard error what can't be carried over, with what to do instead. Keys are never printed."
+            "Convert the environment variables of the older RStudio pool" + " service and its proxy to settings for carrel.yaml.",
+            "Variables that cannot be converted are listed on standard" + " error, with alternatives. Keys are never printed."
         },
         mixinStandardHelpOptions = true,
         footer = {"", "Example:", "  carrel import pool-env service/.env proxy/.env -o carrel.yaml"})
@@ -24,16 +24,15 @@ final class ImportPoolEnvCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "FILE",
             arity = "0..*",
-            description = "Lines of NAME=value, as in .env; none: the environment of this command.")
+            description = "Files with NAME=value lines, such as .env (default: the environment of this command).")
     private List<Path> files = List.of();
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FILE",
             description = {
-                "Write the settings there, and beside it " + PoolEnv.BOOT
-                        + ", which machines run at their first boot. What",
-                "is there already is never overwritten."
+                "Write the settings to FILE, and write the first-boot script " + PoolEnv.BOOT + " to the same directory.",
+                "Existing files are never overwritten."
             })
     private @Nullable Path output;
 
@@ -45,17 +44,14 @@ final class ImportPoolEnvCommand implements Callable<Integer> {
         else write(pool, target.toAbsolutePath());
         pool.imported().notes().forEach(System.err::println);
         if (target == null && !pool.boot().isEmpty())
-            System.err.println("-o carrel.yaml writes " + PoolEnv.BOOT + " too, which the settings name.");
-        if (target != null) System.err.println("Next: carrel check " + target + ", then carrel up --config " + target);
+            System.err.println("The settings refer to the script " + PoolEnv.BOOT + ". Use -o carrel.yaml to write both files.");
+        if (target != null) System.err.println("Next: " + ImportTarget.checkAndStart(target));
         return 0;
     }
 
     private static void write(PoolEnv.Pool pool, Path settings) throws IOException {
         Path boot = settings.resolveSibling(PoolEnv.BOOT);
-        for (Path there : List.of(settings, boot))
-            if (Files.exists(there))
-                throw new IOException(
-                        there + " is there already and stays as it is; move it away, or name another place by -o");
+        ImportTarget.mustBeNew(List.of(settings, boot));
         if (!pool.boot().isEmpty()) Files.writeString(boot, pool.boot(), StandardOpenOption.CREATE_NEW);
         Files.writeString(settings, pool.imported().settings(), StandardOpenOption.CREATE_NEW);
     }

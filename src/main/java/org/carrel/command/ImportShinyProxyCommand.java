@@ -13,13 +13,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "shinyproxy",
         description = {
-            "Print the carrel.yaml that an application.yml of ShinyProxy comes to, and on standard error what can't be",
-            "carried over, line by line, with what to do instead. Passwords are never printed."
+            "Convert a ShinyProxy application.yml to carrel.yaml and print the result.",
+            "Lines that cannot be converted are listed on standard" + " error, with alternatives. Passwords are never printed."
         },
         mixinStandardHelpOptions = true,
         footer = {"", "Example:", "  carrel import shinyproxy /etc/shinyproxy/application.yml -o carrel.yaml"})
 final class ImportShinyProxyCommand implements Callable<Integer> {
-    @Parameters(index = "0", paramLabel = "FILE", description = "The application.yml.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "Path to ShinyProxy's application.yml.")
     private Path file = Path.of("application.yml");
 
     @Mixin
@@ -30,8 +30,8 @@ final class ImportShinyProxyCommand implements Callable<Integer> {
             paramLabel = "NAME",
             split = ",",
             description = {
-                "Take in what the file says for this Spring profile too; can be given several times. Without it: those the",
-                "file itself makes active."
+                "Also import the settings of this Spring profile. Can be repeated.",
+                "By default, the profiles that the file itself activates are imported."
             })
     private Set<String> profiles = Set.of();
 

@@ -11,13 +11,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "shiny-server",
         description = {
-            "Print the carrel.yaml that a shiny-server.conf comes to, and on standard error what can't be carried over, line",
-            "by line, with what to do instead. Run it where the apps are: each that lies in a site_dir gets its entry."
+            "Convert a shiny-server.conf to carrel.yaml and print the result.",
+            "Lines that cannot be converted are listed on standard error, with" + " alternatives. Run this command on the machine that has the apps," + " so that each app in a site_dir gets its own entry."
         },
         mixinStandardHelpOptions = true,
         footer = {"", "Example:", "  carrel import shiny-server /etc/shiny-server/shiny-server.conf -o carrel.yaml"})
 final class ImportShinyServerCommand implements Callable<Integer> {
-    @Parameters(index = "0", paramLabel = "FILE", description = "The shiny-server.conf.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "Path to shiny-server.conf.")
     private Path file = Path.of("shiny-server.conf");
 
     @Mixin

@@ -27,8 +27,8 @@ final class ImportTarget {
             names = {"-o", "--output"},
             paramLabel = "FILE",
             description = {
-                "Write the settings there, and users with their passwords hashed into the file users beside it. What is",
-                "there already is never overwritten."
+                "Write the settings to FILE. Imported users and their password" + " hashes go to a file named `users` in the same directory.",
+                "Existing files are never overwritten."
             })
     private @Nullable Path output;
 
@@ -40,30 +40,42 @@ final class ImportTarget {
         if (target != null) System.err.println("Next: " + next(importResult, target));
         else if (!importResult.people().isEmpty())
             System.err.println(amount(importResult.people().size(), "user")
-                    + " not printed; -o carrel.yaml writes them, their passwords"
-                    + " hashed, into the file users beside it.");
+                    + " not printed. Use -o carrel.yaml to write users and their" + " password hashes to a file named `users` in the same directory.");
     }
 
     private static String next(ImportResult importResult, Path settings) {
         String hosts = importResult.settings().contains("\nhosts:")
                 ? ""
-                : "put the name in your users' address bar into hosts, any other is refused; ";
+                : "add the host name that your users will open to `hosts`; other host names are refused.\nThen: ";
         String somebody = importResult.people().isEmpty()
-                ? "let somebody sign in, by htpasswd -nB NAME >> " + settings.resolveSibling("users")
-                        + " (who has :admin at the end of the line is an administrator); "
+                ? "\nThen: add users with `carrel user add NAME`; add `--group admin` for an administrator."
                 : "";
-        return hosts + somebody + "carrel check " + settings + ", then carrel up --config " + settings;
+        return hosts + checkAndStart(settings) + somebody;
+    }
+
+    static String checkAndStart(Path settings) {
+        return "run `carrel check " + settings + "`, and start Carrel with `carrel up --config " + settings
+                + "` (or `systemctl restart carrel` if it runs as a service).";
+    }
+
+    /// @throws IOException when any of them exists; the message has the commands that move them away
+    static void mustBeNew(List<Path> files) throws IOException {
+        List<String> existing =
+                files.stream().filter(Files::exists).map(Path::toString).toList();
+        if (existing.isEmpty()) return;
+        List<String> moves =
+                existing.stream().map(file -> "mv " + file + " " + file + ".old").toList();
+        throw new IOException(String.join(" and ", existing) + (existing.size() == 1 ? " already exists" : " already exist")
+                + ", and the import never overwrites a file. Run `" + String.join(" && ", moves)
+                + "` and repeat the import, or choose another location with -o");
     }
 
     private static void write(ImportResult importResult, Path settings) throws IOException {
         Path users = settings.resolveSibling("users");
         Path directory = settings.resolveSibling("");
         if (!Files.isDirectory(directory))
-            throw new IOException("there is no directory " + directory + "; make it, or name another place by -o");
-        for (Path there : importResult.people().isEmpty() ? List.of(settings) : List.of(settings, users))
-            if (Files.exists(there))
-                throw new IOException(
-                        there + " is there already and stays as it is; move it away, or name another place by -o");
+            throw new IOException("the directory " + directory + " does not exist; create it, or choose another location with -o");
+        mustBeNew(importResult.people().isEmpty() ? List.of(settings) : List.of(settings, users));
         try {
             List<String> lines = lines(importResult.people());
             // without one nothing starts, though all apps may be open to visitors
@@ -77,7 +89,7 @@ final class ImportTarget {
                     + ".");
         } catch (FileAlreadyExistsException justNow) {
             throw new IOException(
-                    justNow.getFile() + " was made by somebody else just now; nothing of it was changed", justNow);
+                    justNow.getFile() + " was created by another process during the import and was not changed", justNow);
         }
     }
 
@@ -91,7 +103,7 @@ final class ImportTarget {
             try {
                 lines.add(UserLines.line(person.user(), PasswordHash.of(person.password()), person.groups()) + "\n");
             } catch (IllegalArgumentException refused) {
-                System.err.println("The user " + person.user() + " is left out: " + refused.getMessage());
+                System.err.println("Skipped user " + person.user() + ": " + refused.getMessage());
             }
         return lines;
     }

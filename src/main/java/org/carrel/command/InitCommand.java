@@ -15,22 +15,22 @@ import picocli.CommandLine.Option;
 @Command(
         name = "init",
         description = {
-            "Make the key of a new cluster: a directory that is then copied to each of its machines.",
-            "Whoever has it can be any node. What is there already is left as it is."
+            "Create the key for a new cluster. The key is a directory that you copy to each node.",
+            "Anyone who has the key can act as any node. An existing key is never overwritten."
         },
         footer = {"", "Example:", "  sudo carrel init --name lab"})
 public final class InitCommand implements Callable<Integer> {
     @Option(
             names = "--key",
             paramLabel = "DIR",
-            description = "Where to make it; default: key, beside carrel.yaml in its usual place.")
+            description = "Directory to create (default: `key`, next to the default carrel.yaml).")
     private @Nullable Path key;
 
     @Option(
             names = "--name",
             paramLabel = "NAME",
             defaultValue = "carrel",
-            description = "Name of the cluster; default: ${DEFAULT-VALUE}.")
+            description = "Name of the cluster (default: ${DEFAULT-VALUE}).")
     private String name = "carrel";
 
     @Override
@@ -39,11 +39,10 @@ public final class InitCommand implements Callable<Integer> {
                 .orElseGet(() -> DefaultPaths.here().settings().resolve("key"))
                 .toAbsolutePath();
         ClusterKey.make(directory, new ClusterName(name), Instant.now());
-        System.out.println("Made the key of cluster " + name + " in " + directory + " (fingerprint "
-                + ClusterKey.open(directory).fingerprint() + ").");
-        System.out.println("Next: copy it to each machine of the cluster, with its modes, and start Carrel there:");
+        System.out.println("Created the key for cluster " + name + " in " + directory + " (fingerprint " + ClusterKey.open(directory).fingerprint() + ").");
+        System.out.println("Next: copy the key to each node, preserving its file" + " permissions, and start Carrel on that node:");
         System.out.println("  sudo rsync -a " + directory + "/ root@OTHER:" + directory + "/");
-        System.out.println("Keep it secret: whoever has it can be any node and act for every user.");
+        System.out.println("Keep the key secret. Anyone who has it can act as any node and as any user.");
         return 0;
     }
 }

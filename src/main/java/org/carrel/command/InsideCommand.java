@@ -26,12 +26,12 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "inside",
         description = {
-            "On a machine of a pool: says whose it is, and gives it to one user once. The machine's user data",
-            "starts it; nobody types this."
+            "Run the agent on a pool machine. The agent assigns the" + " machine to a single user and reports who that user is.",
+            "This is an internal command, started by the machine's user data script."
         },
         footer = {
             "",
-            "Example, in a user-data file of a pool:",
+            "Example, in a pool's user data file:",
             "  /opt/carrel/carrel inside --token {token} --key {key} --web {web} --port {agent}"
         })
 public final class InsideCommand implements Callable<Integer> {
@@ -46,36 +46,36 @@ public final class InsideCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--token", required = true, paramLabel = "TOKEN", description = "Which machine this is.")
+    @Option(names = "--token", required = true, paramLabel = "TOKEN", description = "Token that identifies this machine.")
     private String token = "";
 
-    @Option(names = "--key", required = true, paramLabel = "KEY", description = "Whose orders count; no secret.")
+    @Option(names = "--key", required = true, paramLabel = "KEY", description = "Public key used to verify requests from the pool manager.")
     private String key = "";
 
     @Option(
             names = "--web",
             paramLabel = "PORT",
             defaultValue = "8787",
-            description = "Where the machine's web server answers when it is ready; default 8787.")
+            description = "Port of the machine's web server, used to check that the machine is ready (default: 8787).")
     private int web;
 
     @Option(
             names = "--port",
             paramLabel = "PORT",
             defaultValue = "8786",
-            description = "Where to listen, for gateways only: say so in the security group; default 8786.")
+            description = "Port to listen on. In the security group, allow only" + " gateways to reach this port (default: 8786).")
     private int port;
 
     @Option(
             names = "--spot",
-            description = "EC2 may take this machine back: ask it, and let nobody get the machine then.")
+            description = "Watch for EC2 spot interruption notices, and do not" + " assign the machine to a user after a notice arrives.")
     private boolean isSpot;
 
     @Option(
             names = "--state",
             paramLabel = "DIR",
             defaultValue = "/var/lib/carrel-inside",
-            description = "What must outlive a restart; default /var/lib/carrel-inside.")
+            description = "Directory for state that must survive a restart (default: /var/lib/carrel-inside).")
     private Path state = Path.of("");
 
     @Override
@@ -83,7 +83,7 @@ public final class InsideCommand implements Callable<Integer> {
         SlotToken machine = SlotToken.parse(token)
                 .orElseThrow(() -> new ParameterException(
                         spec.commandLine(),
-                        "--token must be what the pool's {token} stands for, not \"" + token + "\""));
+                        "--token must be the value that the pool substitutes for {token}, not \"" + token + "\""));
         InstantSource time = InstantSource.system();
         OwnershipKeeper.Site site = new OwnershipKeeper.Site(
                 machine,
@@ -111,7 +111,7 @@ public final class InsideCommand implements Callable<Integer> {
             new ProcessBuilder(List.of("systemctl", "poweroff")).inheritIO().start();
         } catch (IOException cannot) {
             // it is ended after a while, since it doesn't rest
-            System.err.println("carrel: can't switch this machine off: " + cannot.getMessage());
+            System.err.println("carrel: could not shut down this machine: " + cannot.getMessage());
         }
     }
 }

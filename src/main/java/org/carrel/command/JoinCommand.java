@@ -31,8 +31,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "join",
         description = {
-            "Make this machine a node of a cluster, by a token of `carrel invite`.",
-            "The cluster's private key is not copied: this node makes nobody else one."
+            "Add this machine to a cluster, using a token from `carrel invite`.",
+            "The cluster's private key is not copied to this" + " machine, so the new node cannot invite other nodes."
         },
         footer = {"", "Example:", "  sudo carrel join", "  sudo carrel up"})
 public final class JoinCommand implements Callable<Integer> {
@@ -43,20 +43,19 @@ public final class JoinCommand implements Callable<Integer> {
             arity = "0..1",
             paramLabel = "TOKEN",
             description =
-                    "What carrel invite printed; without it, it is asked for, and stays out of the list of processes.")
+                    "Token printed by `carrel invite`. Omit it to be prompted," + " which keeps the token out of the process list.")
     private @Nullable String token;
 
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "Settings; default: the usual place, see `carrel check`.")
+            description = "Settings file (default: the path that `carrel check` shows).")
     private @Nullable Path config;
 
     @Override
     public Integer call() throws IOException {
         if (!Privileges.isRoot())
-            throw new IOException("a node of a cluster is run by root, so that its sessions can't read its keys: "
-                    + "sudo carrel join");
+            throw new IOException("a cluster node must be started as root, so that sessions" + " cannot read the node's keys; run: sudo carrel join");
         KindRegistry plugIns = KindRegistry.ofThisMachine();
         Configuration configuration = Configuration.here(Optional.ofNullable(config), Map.of(), plugIns.traits());
         return switch (configuration.loadToJoin()) {
@@ -71,21 +70,20 @@ public final class JoinCommand implements Callable<Integer> {
     private int join(Settings settings) throws IOException {
         Path key = settings.cluster().key();
         if (Files.exists(key, LinkOption.NOFOLLOW_LINKS))
-            throw new IOException("this machine has the key of a cluster already, " + key
-                    + "; to join another, stop Carrel and move it away");
+            throw new IOException("this machine already has a cluster key in " + key + "; to join another cluster, stop Carrel and move that directory elsewhere");
         JoinToken invited = invited();
         Path node = Launchers.nodeDirectory(settings);
         own(node);
         Newcomer newcomer = new Newcomer(invited, node, InstantSource.system());
         ClusterName cluster = JoinCall.join(newcomer, key);
         System.out.println(
-                "This machine is node " + newcomer.node() + " of cluster " + cluster + "; its key is in " + key + ".");
+                "This machine is now node " + newcomer.node() + " of cluster " + cluster + ". The node's key is in " + key + ".");
         String only = newcomer.roles().equals(Role.ALL)
                 ? ""
                 : " --roles "
                         + newcomer.roles().stream().map(Role::word).sorted().collect(Collectors.joining(","));
         System.out.println(
-                "Next: carrel up" + only + ". The other nodes are found by the doors in the token and by mDNS.");
+                "Next: run `carrel up" + only + "`. Carrel finds the other nodes through the addresses in the token and through mDNS.");
         return 0;
     }
 

@@ -89,7 +89,7 @@ final class KillUs {
             DemoSurvey.Survived survived = DemoSurvey.compare(before, after);
             tally.add(away, survived);
             System.out.printf(
-                    "%s  killed %d with -9 · back as %d after %.1f s · %s%n",
+                    "%s  killed process %d with -9 · restarted as %d in %.1f s · %s%n",
                     LocalTime.now().format(CLOCK), demo.pid(), next.pid(), away.toMillis() / 1000.0, survived);
             return next;
         } catch (IOException | StartException | InterruptedException | RuntimeException broken) {
@@ -153,11 +153,7 @@ final class KillUs {
         public String toString() {
             Optional<Duration> median =
                     away.stream().sorted().skip(away.size() / 2).findFirst();
-            return "killed " + away.size() + " times"
-                    + median.map(it -> ", back after " + String.format("%.1f", it.toMillis() / 1000.0) + " s (median)")
-                            .orElse("")
-                    + "; sessions that went on: " + sessionsKept + " of " + sessions + "; live pages that came back: "
-                    + pagesBack + " of " + pages;
+            return "killed " + away.size() + " times" + median.map(it -> ", median restart time " + String.format("%.1f", it.toMillis() / 1000.0) + " s") .orElse("") + "; sessions that survived: " + sessionsKept + " of " + sessions + "; open pages that reconnected: " + pagesBack + " of " + pages;
         }
     }
 }

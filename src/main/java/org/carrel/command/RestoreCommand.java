@@ -30,44 +30,42 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "restore",
         description = {
-            "Make this machine what it, or another one, was when `carrel backup` wrote FILE.",
-            "The file is read to its end first: when anything in it is damaged, nothing is changed. Files that are here"
-                    + " and are others in the backup are kept under longer names."
+            "Restore a node on this machine from a file written by `carrel backup`.",
+            "The whole backup is verified first, and nothing is changed if it is" + " damaged. Existing files that differ from the backup are renamed and kept."
         },
         footer = {"", "Example:", "  sudo carrel restore lab.age --list", "  sudo carrel restore lab.age --node n2"})
 public final class RestoreCommand implements Callable<Integer> {
     private static final int KEY_MOST = 64 << 10;
 
-    @Parameters(paramLabel = "FILE", description = "Written by `carrel backup`.")
+    @Parameters(paramLabel = "FILE", description = "Backup file written by `carrel backup`.")
     private Path file = Path.of("");
 
-    @Option(names = "--node", paramLabel = "NAME", description = "Which of the backup's machines this one becomes.")
+    @Option(names = "--node", paramLabel = "NAME", description = "Node in the backup to restore on this machine.")
     private Optional<String> name = Optional.empty();
 
     @Option(
             names = "--also",
             paramLabel = "NAME",
             description =
-                    "Another of the backup's machines, which isn't replaced: users' files and the ledger it had come"
-                            + " here too. May be given several times.")
+                    "Also restore the users' files and the usage ledger of this node, which" + " will not be replaced by a machine of its own. Can be repeated.")
     private List<String> others = List.of();
 
     @Option(
             names = "--key",
             paramLabel = "FILE",
-            description = "Secret key, as age-keygen wrote it, where the backup was made with --recipient.")
+            description = "Private key file from age-keygen. Required if the backup was made with --recipient.")
     private Optional<Path> key = Optional.empty();
 
     @Option(
             names = "--passphrase-file",
             paramLabel = "FILE",
-            description = "Holds the passphrase, a line; else it is asked for.")
+            description = "Read the passphrase from this file instead of prompting for it.")
     private Optional<Path> passphrase = Optional.empty();
 
-    @Option(names = "--list", description = "Check the file, say what is in it, and change nothing.")
+    @Option(names = "--list", description = "Verify the backup and list its contents without changing anything.")
     private boolean list;
 
-    @Option(names = "--yes", description = "Don't ask.")
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean yes;
 
     @Override
@@ -78,7 +76,7 @@ public final class RestoreCommand implements Callable<Integer> {
         try (InputStream all = open(unlock)) {
             archive = Archive.check(all);
         } catch (IOException broken) {
-            throw new IOException(file + " can't be used, and nothing was changed: " + broken.getMessage(), broken);
+            throw new IOException(file + " is not a usable backup, and nothing was changed: " + broken.getMessage(), broken);
         }
         if (list) {
             show(archive);
@@ -90,10 +88,9 @@ public final class RestoreCommand implements Callable<Integer> {
             also.add(new NodeName(
                     find(Optional.of(other), archive.manifest().nodes()).name()));
         NodeRestore.mustBeIdle(node);
-        String question = "Make this machine " + node.name() + " as of "
-                + archive.manifest().made() + "? [y/N] ";
+        String question = "Restore node " + node.name() + " on this machine from the backup of " + archive.manifest().made() + "? [y/N] ";
         if (!yes && !(environment.terminal() && isYes(environment, question)))
-            throw new IOException("nothing was restored; --yes goes on without a question");
+            throw new IOException("nothing was restored because the restore was not" + " confirmed; use --yes to skip the confirmation");
         try (NodeRestore restore = new NodeRestore(archive, node, also, KindRegistry.ofThisMachine())) {
             for (Archive.Taker taker : restore.takers())
                 try (InputStream again = open(unlock)) {
@@ -101,21 +98,19 @@ public final class RestoreCommand implements Callable<Integer> {
                 }
             report(restore, node);
         }
-        archive.end().missing().forEach(what -> System.out.println("Missing in the backup: " + what));
+        archive.end().missing().forEach(what -> System.out.println("Missing from the backup: " + what));
         return 0;
     }
 
     private static void report(NodeRestore restore, OfNode node) {
-        System.out.println("This machine is " + node.name() + " again, with the files of " + restore.homes()
-                + " users and services.");
+        System.out.println("Restored node " + node.name() + " on this machine, with the files of " + restore.homes() + " users and services.");
         if (restore.kept() > 0)
             System.out.println(
-                    restore.kept() + " of them have newer files here, which stay, since sessions may use them.");
+                    restore.kept() + " home directories already existed on this machine and were not restored," + " because sessions may be using them.");
         if (restore.replaced() > 0)
             System.out.println(
-                    restore.replaced() + " files were here already; their names end in " + restore.aside() + " now.");
-        System.out.println("Next: look at the addresses in " + node.settings() + ", install R and what else the apps"
-                + " need, and start Carrel: systemctl start carrel, or carrel up --config " + node.settings());
+                    restore.replaced() + " existing files were replaced. The old versions were kept with the suffix " + restore.aside() + ".");
+        System.out.println("Next: check the addresses in " + node.settings() + ", and install R and any other software that the apps need. Then start" + " Carrel with `systemctl start carrel` or with: carrel up --config " + node.settings());
     }
 
     private Unlock unlock(CommandEnvironment environment) throws IOException {
@@ -128,7 +123,7 @@ public final class RestoreCommand implements Callable<Integer> {
             case PASSPHRASE -> new Unlock.Passphrase(Passphrase.read(passphrase, environment));
             case SECRET_KEY ->
                 throw new IllegalArgumentException(
-                        file + " was encrypted for a key; name the file with the secret one: --key FILE");
+                        file + " is encrypted with a public key; specify the matching private key with --key FILE");
         };
     }
 
@@ -141,15 +136,15 @@ public final class RestoreCommand implements Callable<Integer> {
         if (name.isEmpty() && nodes.size() == 1) return nodes.getFirst();
         if (name.isEmpty())
             throw new IllegalArgumentException(
-                    "the backup has several machines; say which this one becomes: --node, one of " + names);
+                    "the backup contains several nodes; use --node to choose one of them: " + names);
         return nodes.stream()
                 .filter(node -> node.name().equals(name.get()))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("there is no " + name.get() + " in it, but " + names));
+                .orElseThrow(() -> new IllegalArgumentException("the backup has no node named " + name.get() + "; it contains: " + names));
     }
 
     private static void show(Checked archive) {
-        System.out.println("Made " + archive.manifest().made() + "; whole and undamaged.");
+        System.out.println("Backup created " + archive.manifest().made() + ". The file is complete and undamaged.");
         for (OfNode node : archive.manifest().nodes()) {
             long homes = node.parts().stream()
                     .filter(part -> part.startsWith("homes/"))

@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "service",
-        description = "Let Carrel start with this machine: by systemd, or by an init script where there is none.",
+        description = "Start Carrel at boot, with systemd or an init script.",
         subcommands = {ServiceCommand.Install.class, ServiceCommand.Uninstall.class},
         footer = {"", "Example:", "  sudo carrel service install"})
 public final class ServiceCommand implements Runnable {
@@ -38,16 +38,16 @@ public final class ServiceCommand implements Runnable {
                 names = "--root",
                 paramLabel = "DIR",
                 defaultValue = "/",
-                description = "Work below DIR, for a system that lies there; default ${DEFAULT-VALUE}.")
+                description = "Root directory of the system to change (default: ${DEFAULT-VALUE}).")
         private Path root = Path.of("/");
 
-        @Option(names = "--init", description = "${COMPLETION-CANDIDATES}; default: what this machine runs.")
+        @Option(names = "--init", description = "Init system, one of: ${COMPLETION-CANDIDATES} (default: the one this machine uses).")
         private @Nullable Init init;
 
-        @Option(names = "--force", description = "Also when somebody else wrote the file that is there.")
+        @Option(names = "--force", description = "Replace or remove the service file even if Carrel did not create it.")
         private boolean force;
 
-        @Option(names = "--dry-run", description = "Say what would be done, and do nothing.")
+        @Option(names = "--dry-run", description = "Show what would be done without changing anything.")
         private boolean dryRun;
 
         /// Here it counts what runs; of a system that doesn't run, what it has.
@@ -79,7 +79,7 @@ public final class ServiceCommand implements Runnable {
 
         void needRoot() throws IOException {
             if (!dryRun && isHere() && !Privileges.isRoot())
-                throw new IOException("only root may do that: sudo carrel service ...; or look first with --dry-run");
+                throw new IOException("only root can change the service; run the command with sudo, or preview it with --dry-run");
         }
     }
 
@@ -87,15 +87,15 @@ public final class ServiceCommand implements Runnable {
             name = "install",
             mixinStandardHelpOptions = true,
             description = {
-                "Write the unit of systemd (or the init script) that starts this Carrel with the machine.",
-                "Sessions go on when Carrel is stopped, dies or is upgraded. A file that somebody else wrote stays."
+                "Install a systemd unit or init script that starts Carrel at boot.",
+                "Sessions keep running when Carrel stops, crashes or is upgraded. A" + " service file that Carrel did not create is not overwritten."
             },
             footer = {"", "Example:", "  sudo carrel service install --config /etc/carrel/carrel.yaml"})
     static final class Install implements Callable<Integer> {
-        @Option(names = "--config", paramLabel = "FILE", description = "Settings; default: the usual place.")
+        @Option(names = "--config", paramLabel = "FILE", description = "Settings file (default: carrel.yaml in the standard location).")
         private @Nullable Path config;
 
-        @Option(names = "--print", description = "Print the file's text, and do nothing else.")
+        @Option(names = "--print", description = "Print the service file instead of installing it.")
         private boolean print;
 
         @Mixin
@@ -113,7 +113,7 @@ public final class ServiceCommand implements Runnable {
             switch (place.file().write(text, place.force, !place.dryRun)) {
                 case WRITTEN -> place.say("wrote", "write");
                 case REPLACED -> place.say("replaced", "replace");
-                case AS_IT_WAS, REMOVED, NOT_THERE -> place.say("nothing to do, it is there:", "leave as it is");
+                case AS_IT_WAS, REMOVED, NOT_THERE -> place.say("nothing to do, already installed:", "keep the existing");
             }
             System.out.println("Next: " + next());
             return 0;
@@ -126,14 +126,14 @@ public final class ServiceCommand implements Runnable {
                     here
                             ? "systemctl daemon-reload && systemctl enable --now carrel"
                             : "systemctl --root=" + place.root + " enable carrel";
-                case lsb -> "update-rc.d carrel defaults" + (here ? " && service carrel start" : ", in that system");
+                case lsb -> "update-rc.d carrel defaults" + (here ? " && service carrel start" : " (run this inside the target system)");
             };
         }
 
         private ServiceUnit unit() throws IOException {
             String program = System.getProperty("carrel.program");
             if (program == null)
-                throw new IOException("a service is made of the program's script: run ./carrel service install");
+                throw new IOException("the service needs the path of the `carrel` script; run this" + " command through the script: ./carrel service install");
             return new ServiceUnit(
                     Path.of(program),
                     Optional.ofNullable(config)
@@ -147,7 +147,7 @@ public final class ServiceCommand implements Runnable {
     @Command(
             name = "uninstall",
             mixinStandardHelpOptions = true,
-            description = "Take away what `carrel service install` wrote. A Carrel that runs goes on.",
+            description = "Remove the service file created by `carrel service" + " install`. If Carrel is running, it keeps running.",
             footer = {"", "Example:", "  sudo carrel service uninstall"})
     static final class Uninstall implements Callable<Integer> {
         @Mixin
@@ -158,14 +158,14 @@ public final class ServiceCommand implements Runnable {
             place.needRoot();
             switch (place.file().remove(place.force, !place.dryRun)) {
                 case REMOVED -> place.say("removed", "remove");
-                case NOT_THERE, AS_IT_WAS, WRITTEN, REPLACED -> place.say("nothing to do, there is no", "find no");
+                case NOT_THERE, AS_IT_WAS, WRITTEN, REPLACED -> place.say("nothing to do, file not found:", "do nothing, file not found:");
             }
             boolean linked = Files.isSymbolicLink(place.wanted());
             if (place.init() == Init.systemd && linked && !place.dryRun) Files.delete(place.wanted());
             System.out.println(
                     switch (place.init()) {
                         case systemd ->
-                            "Next: systemctl daemon-reload; and systemctl stop carrel, if it is to end (sessions go on)";
+                            "Next: run `systemctl daemon-reload`. To stop Carrel as well," + " run `systemctl stop carrel`; sessions keep running.";
                         case lsb -> "Next: update-rc.d carrel remove";
                     });
             return 0;

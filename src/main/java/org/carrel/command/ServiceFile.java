@@ -25,7 +25,7 @@ record ServiceFile(Path path, String modes) {
     /// @throws IOException with the next step, when somebody else's is there
     Outcome write(String text, boolean force, boolean really) throws IOException {
         boolean there = Files.exists(path, LinkOption.NOFOLLOW_LINKS);
-        if (there && !force && !isOurs()) throw foreign("over it");
+        if (there && !force && !isOurs()) throw foreign("overwrite");
         if (there && isOurs() && read().equals(text)) return Outcome.AS_IT_WAS;
         if (really) put(text);
         return there ? Outcome.REPLACED : Outcome.WRITTEN;
@@ -33,7 +33,7 @@ record ServiceFile(Path path, String modes) {
 
     Outcome remove(boolean force, boolean really) throws IOException {
         if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) return Outcome.NOT_THERE;
-        if (!force && !isOurs()) throw foreign("it away");
+        if (!force && !isOurs()) throw foreign("remove");
         if (really) Files.delete(path);
         return Outcome.REMOVED;
     }
@@ -55,7 +55,6 @@ record ServiceFile(Path path, String modes) {
     }
 
     private IOException foreign(String what) {
-        return new IOException(path + " was not written by `carrel service install`, so it stays; look at it, and"
-                + " with --force go " + what);
+        return new IOException(path + " was not created by `carrel service install` and was left" + " unchanged; review the file, then use --force to " + what + " it");
     }
 }

@@ -23,27 +23,27 @@ record ServiceUnit(Path program, Optional<Path> settings, Optional<Path> javaHom
     /// @throws IllegalArgumentException when a path holds a character that would have to be quoted
     ServiceUnit {
         plain(program, "the program");
-        settings.ifPresent(path -> plain(path, "the settings"));
+        settings.ifPresent(path -> plain(path, "the settings file"));
         javaHome.ifPresent(path -> plain(path, "CARREL_JAVA_HOME"));
     }
 
     String systemd() {
         return """
-                %s; changes of your own: systemctl edit carrel
+                %s. To customize this unit, run: systemctl edit carrel
                 [Unit]
-                Description=Carrel, sessions of R and Python for people who sign in
+                Description=Carrel, per-user R and Python sessions
                 Documentation=file://%s/docs/guide/install.md
                 Wants=network-online.target
                 After=network-online.target remote-fs.target nss-user-lookup.target
-                # it is tried again for ever: a full disk or a lost mount may come right by itself
+                # Retry forever, because a full disk or a missing mount may be temporary.
                 StartLimitIntervalSec=0
 
                 [Service]
                 Type=exec
-                # --take-over: where one runs already, begun by hand or by `carrel upgrade`, its connections are taken over
+                # --take-over: if Carrel was already started by hand or by `carrel upgrade`, take over its connections.
                 ExecStart=%s up --take-over%s
-                # `systemctl reload carrel` puts the program that lies there now in the place of the one that runs, and says
-                # which process is the service from then on. Nobody else may say so: sessions may be in this group, too.
+                # `systemctl reload carrel` replaces the running process with the installed version and reports the new
+                # main PID. Other processes must not report a main PID, because sessions may run in this control group.
                 ExecReload=/bin/sh -c 'said=$$(%s upgrade%s) || exit 1; echo "$$said"; \\
                     new=$${said%%%%%%%% took over from *}; exec systemd-notify "MAINPID=$${new##*carrel: }"'
                 NotifyAccess=exec
@@ -52,13 +52,13 @@ record ServiceUnit(Path program, Optional<Path> settings, Optional<Path> javaHom
                 Restart=always
                 RestartSec=2
                 SuccessExitStatus=143
-                # of a reload, too: a new version prepares for a minute or two at its first start, longer on a busy machine
+                # Also applies to a reload. The first start of a new version takes a minute or two, longer under load.
                 TimeoutStartSec=600
                 TimeoutStopSec=90
 
-                # Sessions outlive Carrel. They are scopes of their own, in carrel.slice, or groups below this one where
-                # control groups are of version 1. So only Carrel's own process is ever ended, and a session that the
-                # kernel kills for its memory is not the end of the service.
+                # Sessions keep running when Carrel stops. Each session has its own scope in carrel.slice (with cgroup v1,
+                # a child group of this service). systemd must therefore stop only Carrel's main process, and must not
+                # stop the service when the kernel kills a session that is out of memory.
                 KillMode=process
                 OOMPolicy=continue
                 Delegate=yes
@@ -66,8 +66,8 @@ record ServiceUnit(Path program, Optional<Path> settings, Optional<Path> javaHom
                 TasksMax=infinity
                 LimitNOFILE=1048576
 
-                # Not more than this: what systemd could take away is taken from sessions, too. No PrivateTmp and no
-                # Protect... either: those give each start a view of files of its own, which adopted sessions don't share.
+                # Do not add more sandboxing: every restriction also applies to sessions. PrivateTmp and Protect...
+                # create a new mount namespace at each start, which sessions that are already running would not share.
                 NoNewPrivileges=yes
                 CapabilityBoundingSet=~%s
 
@@ -96,8 +96,8 @@ record ServiceUnit(Path program, Optional<Path> settings, Optional<Path> javaHom
                 # Should-Start:      $time
                 # Default-Start:     2 3 4 5
                 # Default-Stop:      0 1 6
-                # Short-Description: Carrel, sessions of R and Python for people who sign in
-                # Description:       Stopping it leaves sessions running; its next start takes them up.
+                # Short-Description: Carrel, per-user R and Python sessions
+                # Description:       Sessions keep running when Carrel stops, and are adopted at the next start.
                 ### END INIT INFO
                 %s
                 program=%s
@@ -107,23 +107,23 @@ record ServiceUnit(Path program, Optional<Path> settings, Optional<Path> javaHom
                 [ ! -r /etc/default/carrel ] || . /etc/default/carrel
                 set +a
 
-                # whether the process of that number is Carrel still, and not one that got its number
+                # Check that the PID still belongs to Carrel and has not been reused by another process.
                 running() {
                     pid=$(cat "$pidfile" 2>/dev/null) && [ -n "$pid" ] && kill -0 "$pid" 2>/dev/null &&
                         tr '\\0' ' ' <"/proc/$pid/cmdline" | grep -q ' up --take-over'
                 }
                 start() {
-                    if running; then echo "carrel runs, process $pid"; return 0; fi
-                    # the shell of the background job becomes setsid, that the program's script, and that java
+                    if running; then echo "carrel is running, process $pid"; return 0; fi
+                    # The background job keeps its PID as it executes setsid, the carrel script and finally java.
                     before=$(wc -c 2>/dev/null <"$log") || before=0
                     cd / && setsid "$program" up --take-over%s >>"$log" 2>&1 </dev/null &
                     begun=$!
                     echo "$begun" >"$pidfile"
-                    # it says where it is once it serves; the first start in a place prepares for a minute or two before
+                    # Carrel prints its address when it is ready. The first start can take a minute or two.
                     left=300
                     while [ "$left" -gt 0 ]; do
                         sleep 1
-                        # of a process that has ended nothing is left to read there; its last words are in the log by then
+                        # cmdline is empty once the process has exited; by then, its last output is in the log.
                         alive=$(tr -d '\\0' 2>/dev/null <"/proc/$begun/cmdline")
                         said=$(tail -c "+$((before + 1))" "$log")
                         case $said in *'Carrel is at '* | *' took over from '*) return 0 ;; esac
@@ -143,7 +143,7 @@ record ServiceUnit(Path program, Optional<Path> settings, Optional<Path> javaHom
                     kill "$pid"
                     left=90
                     while running && [ "$left" -gt 0 ]; do sleep 1; left=$((left - 1)); done
-                    ! running || { echo "carrel, process $pid, is not gone yet" >&2; return 1; }
+                    ! running || { echo "carrel, process $pid, has not stopped yet" >&2; return 1; }
                     rm -f "$pidfile"
                 }
                 case ${1:-} in
@@ -151,14 +151,14 @@ record ServiceUnit(Path program, Optional<Path> settings, Optional<Path> javaHom
                 stop) stop ;;
                 restart) stop && start ;;
                 reload | force-reload)
-                    running || { echo 'carrel does not run' >&2; exit 7; }
+                    running || { echo 'carrel is not running' >&2; exit 7; }
                     said=$("$program" upgrade%s 2>&1) || { echo "$said" >&2; exit 1; }
                     echo "$said"
                     new=$(echo "$said" | sed -n 's/^carrel: \\([0-9][0-9]*\\) took over from .*/\\1/p')
                     [ -z "$new" ] || echo "$new" >"$pidfile"
                     ;;
                 status)
-                    if running; then echo "carrel runs, process $pid"; else echo 'carrel does not run'; exit 3; fi
+                    if running; then echo "carrel is running, process $pid"; else echo 'carrel is not running'; exit 3; fi
                     ;;
                 *)
                     echo "usage: $0 start|stop|restart|reload|force-reload|status" >&2
@@ -180,7 +180,6 @@ record ServiceUnit(Path program, Optional<Path> settings, Optional<Path> javaHom
     private static void plain(Path path, String what) {
         if (!PLAIN.matcher(path.toString()).matches())
             throw new IllegalArgumentException(
-                    "can't make a service of " + what + " at \"" + path
-                            + "\": only letters, digits and . _ / + @ - may be in its path; move it, for example to /opt/carrel");
+                    "cannot install the service because the path of " + what + ", \"" + path + "\", contains unsupported characters. Only letters, digits and . _" + " / + @ - are allowed; move it, for example to /opt/carrel");
     }
 }

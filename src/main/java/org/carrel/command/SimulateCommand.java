@@ -15,33 +15,32 @@ import picocli.CommandLine.Option;
 @Command(
         name = "simulate",
         description =
-                "Runs simulated clusters in which machines die, networks break and users click twice, then pools of rented"
-                        + " machines whose engine fails them, and says whether anything that must hold was broken.",
+                "Simulate clusters and machine pools under failures, and report any" + " violated invariant. The failures include machine crashes, network" + " outages, duplicate requests and cloud provider errors.",
         footer = {"", "Example:", "  carrel simulate --pools 2000 --seeds 0"})
 public final class SimulateCommand implements Callable<Integer> {
-    @Option(names = "--seeds", defaultValue = "200", description = "How many clusters, 100 s each (default 200).")
+    @Option(names = "--seeds", defaultValue = "200", description = "Number of clusters to simulate, for 100 simulated seconds each (default: 200).")
     private int seeds;
 
     @Option(
             names = "--pools",
             defaultValue = "200",
-            description = "How many pools, 50 min each, two managers at once in most (default 200).")
+            description = "Number of pools to simulate, for 50 simulated minutes each;" + " most have two concurrent managers (default: 200).")
     private int pools;
 
     @Option(
             names = "--hours",
             defaultValue = "0",
             description =
-                    "For so many hours of simulated time instead; 500 take a machine with 2 cores about ten minutes.")
+                    "Run for this many simulated hours instead of a fixed number" + " of runs. 500 hours take about ten minutes on 2 cores.")
     private double hours;
 
-    @Option(names = "--first", defaultValue = "1", description = "The first seed. The same seed runs the same way.")
+    @Option(names = "--first", defaultValue = "1", description = "First random seed. The same seed always produces the same run.")
     private long first;
 
     @Option(
             names = "--table",
             description =
-                    "Compare ways to choose a machine, waits for a service, and ways to keep machines warm, instead.")
+                    "Print tables that compare placement strategies, service" + " wait times and strategies for warm machines.")
     private boolean table;
 
     @Override

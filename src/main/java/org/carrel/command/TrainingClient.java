@@ -57,7 +57,7 @@ final class TrainingClient {
                             + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n");
             String head = head(in);
             if (!head.startsWith("HTTP/1.1 101 "))
-                throw new IOException("no WebSocket: " + head.lines().findFirst());
+                throw new IOException("the WebSocket handshake failed: " + head.lines().findFirst());
             OutputStream out = socket.getOutputStream();
             for (int i = 0; i < REQUESTS; i++) {
                 out.write(SAY_HELLO);
@@ -84,7 +84,7 @@ final class TrainingClient {
         ByteArrayOutputStream head = new ByteArrayOutputStream();
         for (int ends = 0; ends < 4; ) {
             int b = in.read();
-            if (b < 0 || head.size() > 64 * 1024) throw new EOFException("an answer without a whole head");
+            if (b < 0 || head.size() > 64 * 1024) throw new EOFException("the response headers are incomplete");
             head.write(b);
             ends = b == (ends % 2 == 0 ? '\r' : '\n') ? ends + 1 : 0;
         }
@@ -95,6 +95,6 @@ final class TrainingClient {
         for (String line : head.split("\r\n"))
             if (line.regionMatches(true, 0, "content-length:", 0, 15))
                 return Integer.parseInt(line.substring(15).trim());
-        throw new IOException("an answer without a length: " + head);
+        throw new IOException("the response has no Content-Length header: " + head);
     }
 }

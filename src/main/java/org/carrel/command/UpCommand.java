@@ -24,33 +24,33 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "up",
-        description = "Start Carrel on this machine, with carrel.yaml.",
+        description = "Start Carrel on this machine with the settings in carrel.yaml.",
         footer = {"", "Example:", "  carrel up --config /etc/carrel/carrel.yaml"})
 public final class UpCommand implements Callable<Integer> {
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "Settings; default: the usual place, see `carrel check`.")
+            description = "Settings file (default: the path that `carrel check` shows).")
     private @Nullable Path config;
 
     @Option(names = "--name", paramLabel = "NAME", description = "Name of this node.")
     private @Nullable String name;
 
-    @Option(names = "--listen", paramLabel = "ADDRESS:PORT", description = "Where to listen; default 127.0.0.1:8080.")
+    @Option(names = "--listen", paramLabel = "ADDRESS:PORT", description = "Address and port to listen on (default: 127.0.0.1:8080).")
     private @Nullable String listen;
 
     @Option(
             names = "--roles",
             paramLabel = "ROLES",
             description =
-                    "What it does: agent (runs sessions), gateway (serves users), or agent,gateway; default both.")
+                    "Roles of this node: agent (runs sessions), gateway" + " (serves users), or agent,gateway (the default).")
     private @Nullable String roles;
 
     @Option(
             names = "--end-sessions",
             description = {
-                "A stop ends the sessions too, and this node leaves its cluster: for a container, which",
-                "nothing outlives. Connections to Rserve have the time of `drain` to end before."
+                "When Carrel stops, also stop its sessions and leave" + " the cluster. Use this option in a container.",
+                "Open Rserve connections get the time set by `drain` to finish."
             })
     private boolean endSessions;
 
@@ -91,10 +91,10 @@ public final class UpCommand implements Callable<Integer> {
         return switch (configuration.load()) {
             case Loaded.Unusable(var settingsReport) -> {
                 System.err.print(settingsReport.pretty());
-                System.err.println("carrel: not started; mend "
+                System.err.println("carrel: not started; fix "
                         + (isOfFile(settingsReport)
-                                ? configuration.path() + " and see `carrel check`"
-                                : "what was said beside the settings file, on the command line or in a variable"));
+                                ? configuration.path() + " and verify it with `carrel check`"
+                                : "the command-line option or environment variable named above"));
                 yield 1;
             }
             case Loaded.Usable(var settings, var settingsReport) -> {
@@ -103,7 +103,7 @@ public final class UpCommand implements Callable<Integer> {
                 TakeOver from = wanted.ask(settings);
                 StartupChecks.look(
                         settings,
-                        new StartupChecks.Words("state-directory: in " + configuration.path(), "--listen ADDRESS:PORT"),
+                        new StartupChecks.Words("`state-directory` in " + configuration.path(), "--listen ADDRESS:PORT"),
                         from.listeners());
                 StartupChecks.users(settings.usersFile());
                 ServerProcess.Manner manner =

@@ -31,22 +31,21 @@ import picocli.CommandLine.Option;
 @Command(
         name = "upgrade",
         description = {
-            "Put this program in the place of the Carrel that runs, without cutting anybody off.",
-            "The running one hands over what it listens on and its connections, finishes what is under way, and ends. "
-                    + "When the new one can't start, the running one goes on."
+            "Replace the running Carrel with this version, without disconnecting users.",
+            "The old process hands over its ports and connections, finishes the requests in" + " progress, and exits. If the new process cannot start, the old process keeps running."
         },
         footer = {"", "Example:", "  carrel upgrade --config /etc/carrel/carrel.yaml"})
 public final class UpgradeCommand implements Callable<Integer> {
     private static final int LAST_LINES = 40;
     private static final Path SETSID = Path.of("/usr/bin/setsid");
 
-    @Option(names = "--config", paramLabel = "FILE", description = "Settings of the running Carrel.")
+    @Option(names = "--config", paramLabel = "FILE", description = "Settings file of the running Carrel.")
     private @Nullable Path config;
 
     @Option(
             names = "--state",
             paramLabel = "DIR",
-            description = "State directory of the running Carrel, or of a running demo; instead of --config.")
+            description = "State directory of the running Carrel or demo. Use this option instead of --config.")
     private @Nullable Path state;
 
     @Override
@@ -59,8 +58,7 @@ public final class UpgradeCommand implements Callable<Integer> {
         } catch (IOException | RuntimeException failed) {
             throw StartException.of(failed);
         }
-        throw new StartException("no Carrel runs here; looked at " + looked()
-                + "; name it with --config FILE or --state DIR, or start one with: carrel up");
+        throw new StartException("no running Carrel was found (checked " + looked() + "). Specify its location with --config FILE or" + " --state DIR, or start Carrel with `carrel up`");
     }
 
     private List<Path> sockets() {
@@ -105,9 +103,8 @@ public final class UpgradeCommand implements Callable<Integer> {
     private static int upgrade(Me running) throws IOException, StartException, InterruptedException {
         int uid = Privileges.uid();
         if (uid != running.uid())
-            throw new StartException("Carrel " + running.pid() + " was started by uid " + running.uid()
-                    + "; upgrade it as that user, not as uid " + uid);
-        TakeOver.say("Carrel " + running.pid() + " runs, version " + running.version() + "; starting version "
+            throw new StartException("Carrel (process " + running.pid() + ") was started by uid " + running.uid() + "; run the upgrade as that user, not as uid " + uid);
+        TakeOver.say("process " + running.pid() + " is running version " + running.version() + "; starting version "
                 + ProgramVersion.current());
         Process started = start(running);
         Deque<String> last = new ArrayDeque<>();
@@ -121,10 +118,10 @@ public final class UpgradeCommand implements Callable<Integer> {
         }
         int status = started.waitFor();
         for (String line : last) if (!line.startsWith("carrel: ")) System.err.println(line);
-        throw new StartException("the new one ended with status " + status + "; "
+        throw new StartException("the new process exited with status " + status + "; the old process "
                 + (ProcessHandle.of(running.pid()).isPresent()
-                        ? running.pid() + " goes on"
-                        : running.pid() + " is gone too: start it with carrel " + String.join(" ", running.words())));
+                        ? running.pid() + " is still running"
+                        : running.pid() + " has also exited. Start Carrel again with: carrel " + String.join(" ", running.words())));
     }
 
     /// Detached: in a session of its own, so that the end of this terminal isn't its end.

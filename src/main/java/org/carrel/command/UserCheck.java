@@ -53,7 +53,7 @@ final class UserCheck {
         Optional<Account> own =
                 name.map(UsersFile.linesOf(settings.usersFile()).entries()::get).map(UserLines.Entry::account);
         if (own.isPresent())
-            return known(own.get().user() + " is in the users file, which is asked first\n"
+            return known(own.get().user() + " is in the users file, which takes precedence over identity providers\n"
                     + outlook(own.get().user(), own.get().groups()));
         StringBuilder text = new StringBuilder();
         List<RegisteredUser> registered = registered(text);
@@ -68,13 +68,13 @@ final class UserCheck {
                         case Told.Somebody somebody -> {
                             return known(text + told(provider, somebody, registered));
                         }
-                        case Told.Untold(var why) -> text.append(provider.id() + " can't tell: " + why + "\n");
-                        case Told.Nobody() -> text.append(provider.id() + " knows nobody of this name\n");
+                        case Told.Untold(var why) -> text.append(provider.id() + " could not look up the user: " + why + "\n");
+                        case Told.Nobody() -> text.append(provider.id() + " has no user with this name\n");
                     }
                 }
             }
         if (named.isPresent()) return known(text + remembered(named.get()));
-        return new Finding(text.isEmpty() ? "nobody here is called " + typed + "\n" : text.toString(), false);
+        return new Finding(text.isEmpty() ? "user not found: " + typed + "\n" : text.toString(), false);
     }
 
     private static Finding known(String text) {
@@ -86,7 +86,7 @@ final class UserCheck {
     private List<RegisteredUser> registered(StringBuilder text) throws IOException {
         Path directory = Launchers.authDirectory(settings);
         if (!Files.notExists(directory) && !Files.isReadable(directory)) {
-            text.append("who was added here or has signed in before can't be read in " + directory + ": ask as root\n");
+            text.append("could not read the user registry in " + directory + "; run this command as root\n");
             return List.of();
         }
         try (UserRegister register = UserRegister.open(directory, InstantSource.system())) {
@@ -96,8 +96,8 @@ final class UserCheck {
 
     private String remembered(RegisteredUser user) throws InterruptedException {
         String origin = user.subject()
-                .map(it -> " has signed in by " + it.provider() + " (" + it.id() + "); by what it said last:\n")
-                .orElse(" was added here\n");
+                .map(it -> " has signed in through " + it.provider() + " (" + it.id() + "); last known details from that provider:\n")
+                .orElse(" was added by an administrator\n");
         return user.user()
                 + origin
                 + closed(user.provided().out())
@@ -110,33 +110,29 @@ final class UserCheck {
         Claims claims = somebody.claims();
         Set<String> theirs = new TreeSet<>(claims.groups().orElse(Set.of()));
         Set<String> ours = provider.groups().ours(theirs);
-        String name = provider.id() + " knows " + claims.username() + " ("
-                + claims.subject().id() + ")\n"
-                + closed(somebody.closed())
-                + "  groups there: " + listed(theirs) + "\n"
-                + "  groups that count, by sign-in.providers." + provider.id() + ".groups: " + listed(ours) + "\n";
+        String name = provider.id() + " has the user " + claims.username() + " (" + claims.subject().id() + ")\n" + closed(somebody.closed()) + "  groups at the provider: " + listed(theirs) + "\n  groups accepted by sign-in.providers." + provider.id() + ".groups: " + listed(ours) + "\n";
         for (RegisteredUser before : registered)
             if (before.subject().equals(Optional.of(claims.subject()))) {
                 RegisteredUser now = claims.groups().isEmpty()
                         ? before
                         : before.with(new RegisteredUser.Provided(0, ours, Optional.empty(), Optional.empty()));
-                return name + "  is called " + now.user() + " here\n" + disabled(now)
+                return name + "  user name in Carrel: " + now.user() + "\n" + disabled(now)
                         + outlook(now.user(), now.groups());
             }
         Optional<UserId> user = Transliteration.userId(claims.username(), claims.subject());
         return user.isPresent()
-                ? name + "  is called " + user.get() + " here, if new\n" + outlook(user.get(), ours)
-                : name + "  can't have this name here\n";
+                ? name + "  user name in Carrel after the first sign-in: " + user.get() + "\n" + outlook(user.get(), ours)
+                : name + "  this name cannot be used as a user name in Carrel\n";
     }
 
     private static String disabled(RegisteredUser user) {
         return user.administered().state() == RegisteredUser.State.DISABLED
-                ? closed(Optional.of("disabled here, until: carrel user enable " + user.user()))
+                ? closed(Optional.of("disabled in Carrel; to enable the user, run: carrel user enable " + user.user()))
                 : "";
     }
 
     private static String closed(Optional<String> why) {
-        return why.map(it -> "  can't sign in: " + it + "\n").orElse("");
+        return why.map(it -> "  cannot sign in: " + it + "\n").orElse("");
     }
 
     private String outlook(UserId user, Set<String> groups) throws InterruptedException {
@@ -149,9 +145,7 @@ final class UserCheck {
                 .filter(rule -> groups.contains(rule.getKey()))
                 .map(rule -> rule.getKey() + " (" + Check.words(rule.getValue()) + ")")
                 .collect(Collectors.toCollection(TreeSet::new));
-        return "  groups: " + listed(groups) + "\n  apps: " + listed(open) + "\n  limits by groups: " + listed(rules)
-                + "\n  account of this machine: " + ProcessLauncher.account(Launchers.directories(settings), user)
-                + "\n" + accountsElsewhere(user);
+        return "  groups: " + listed(groups) + "\n  apps: " + listed(open) + "\n  group limits: " + listed(rules) + "\n  Linux account on this node: " + ProcessLauncher.account(Launchers.directories(settings), user) + "\n" + accountsElsewhere(user);
     }
 
     /// Only a Carrel that runs here can ask the other machines.
@@ -163,10 +157,10 @@ final class UserCheck {
                     .list(ApiWords.USERS + "/" + user + "/accounts", MachineAccountInfo.class)
                     .stream()
                     .filter(it -> !it.node().equals(settings.node().name().value()))
-                    .map(it -> ("  account of " + it.node() + ": " + it.account()).replaceAll("\\p{Cc}", "?") + "\n")
+                    .map(it -> ("  Linux account on " + it.node() + ": " + it.account()).replaceAll("\\p{Cc}", "?") + "\n")
                     .collect(Collectors.joining());
         } catch (IOException silent) {
-            return "  accounts of other machines: unknown, Carrel doesn't answer here\n";
+            return "  Linux accounts on other nodes: unknown, because Carrel is not responding on this node\n";
         }
     }
 

@@ -66,7 +66,7 @@ public final class WarmCommand implements Callable<Integer> {
 
     private final Supplier<Map<String, Supplier<Object>>> commands;
 
-    @Option(names = "--starter", paramLabel = "FILE", description = "Make the cache of root's starter instead.")
+    @Option(names = "--starter", paramLabel = "FILE", description = "Create the startup cache for the privileged starter instead.")
     private @Nullable Path starter;
 
     /// @param commands that this program has besides those of the command line
@@ -89,7 +89,7 @@ public final class WarmCommand implements Callable<Integer> {
                 cluster(directory);
             } else StarterTraining.run(directory, starter);
         } catch (LaunchException | IOException | InterruptedException | RuntimeException failed) {
-            System.err.println("carrel: the training run broke off: " + failed);
+            System.err.println("carrel: the training run for the startup cache failed: " + failed);
         } finally {
             delete(directory);
         }
@@ -140,7 +140,7 @@ public final class WarmCommand implements Callable<Integer> {
                 delete(directory);
             }
         } catch (IOException | InterruptedException | RuntimeException failed) {
-            System.err.println("carrel: rehearsal broke off: " + failed);
+            System.err.println("carrel: the warm-up before the upgrade failed: " + failed);
         }
     }
 

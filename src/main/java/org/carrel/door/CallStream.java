@@ -35,13 +35,13 @@ final class CallStream extends SimpleChannelInboundHandler<FullHttpRequest> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
         if (!request.decoderResult().isSuccess() || !request.method().equals(HttpMethod.POST)) {
-            answer(context, HttpResponseStatus.BAD_REQUEST, text("a call is a POST"));
+            answer(context, HttpResponseStatus.BAD_REQUEST, text("calls between nodes must use POST"));
             return;
         }
         String path = request.uri();
         Optional<Calls.Call> call = calls.find(path);
         if (call.isEmpty()) {
-            answer(context, HttpResponseStatus.NOT_FOUND, text("no such call"));
+            answer(context, HttpResponseStatus.NOT_FOUND, text("unknown call"));
             return;
         }
         Optional<String> objection = guard.objection(peer, path, call.get().asks());
@@ -61,11 +61,11 @@ final class CallStream extends SimpleChannelInboundHandler<FullHttpRequest> {
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         } catch (IOException unable) {
-            log.warn("a node's call failed peer={} path={} cause=\"{}\"", peer.node(), path, unable.getMessage());
+            log.warn("could not complete a call from another node peer={} path={} cause=\"{}\"", peer.node(), path, unable.getMessage());
             answer(context, HttpResponseStatus.SERVICE_UNAVAILABLE, text(String.valueOf(unable.getMessage())));
         } catch (RuntimeException broken) {
-            log.error("a node's call broke peer={} path={}", peer.node(), path, broken);
-            answer(context, HttpResponseStatus.INTERNAL_SERVER_ERROR, text("something broke here"));
+            log.error("internal error in a call from another node peer={} path={}", peer.node(), path, broken);
+            answer(context, HttpResponseStatus.INTERNAL_SERVER_ERROR, text("internal error"));
         }
     }
 

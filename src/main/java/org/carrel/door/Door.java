@@ -136,11 +136,11 @@ public final class Door implements AutoCloseable {
         if (!bound.isSuccess()) {
             group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
             throw new IOException(
-                    "the door can't listen on " + address + ": " + bound.cause().getMessage());
+                    "could not open the peer port on " + address + ": " + bound.cause().getMessage());
         }
         listener = bound.channel();
         group.next().scheduleAtFixedRate(this::tick, 1, 1, TimeUnit.SECONDS);
-        log.info("door open address={} node_id={} until={}", address(), trust.node(), trust.validUntil());
+        log.info("peer port opened address={} node_id={} until={}", address(), trust.node(), trust.validUntil());
     }
 
     private static ServerChannel server(boolean epoll, OptionalInt listening) {
@@ -236,6 +236,6 @@ public final class Door implements AutoCloseable {
         }
         group.shutdownGracefully(0, SHUTDOWN_SECONDS, TimeUnit.SECONDS)
                 .awaitUninterruptibly(SHUTDOWN_SECONDS + 1, TimeUnit.SECONDS);
-        log.info("door closed");
+        log.info("peer port closed");
     }
 }

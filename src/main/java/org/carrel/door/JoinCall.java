@@ -29,7 +29,7 @@ public final class JoinCall {
     /// @return name of the cluster it is a node of now
     /// @throws IOException when none answers, or the token is refused; the message says what to do
     public static ClusterName join(Newcomer newcomer, Path keyDirectory) throws IOException {
-        IOException last = new IOException("the token names no door");
+        IOException last = new IOException("the token contains no node address");
         for (String door : newcomer.token().doors()) {
             JoinWords.Joined answer;
             try {
@@ -38,7 +38,7 @@ public final class JoinCall {
                 last = new IOException(unheard(door, unheard), unheard);
                 continue;
             }
-            if (answer.refused() != null) throw new IOException(door + " refused: " + clean(answer.refused()));
+            if (answer.refused() != null) throw new IOException(door + " rejected the request to join: " + clean(answer.refused()));
             return settle(newcomer, answer, keyDirectory);
         }
         throw last;
@@ -51,7 +51,7 @@ public final class JoinCall {
                 newcomer.node().value(),
                 Base64.getEncoder().encodeToString(newcomer.request())));
         InetSocketAddress address = new InetSocketAddress(door.host(), door.port());
-        if (address.isUnresolved()) throw new IOException("no address is known of " + door.host());
+        if (address.isUnresolved()) throw new IOException("could not resolve the host name " + door.host());
         try (Socket plain = new Socket()) {
             plain.connect(address, (int) PATIENCE.toMillis());
             plain.setSoTimeout((int) PATIENCE.toMillis());
@@ -80,7 +80,7 @@ public final class JoinCall {
         if (answer.certificate() == null
                 || answer.cluster() == null
                 || answer.secret() == null
-                || answer.issuers() == null) throw new IOException("the answer lacks what makes a node");
+                || answer.issuers() == null) throw new IOException("the response to the join request is incomplete");
         try {
             Base64.Decoder bytes = Base64.getDecoder();
             List<String> issuers = answer.issuers().stream()
@@ -93,7 +93,7 @@ public final class JoinCall {
                     issuers,
                     keyDirectory);
         } catch (IllegalArgumentException nonsense) {
-            throw new IOException("the answer makes no sense: " + nonsense.getMessage(), nonsense);
+            throw new IOException("the response to the join request is invalid: " + nonsense.getMessage(), nonsense);
         }
     }
 
@@ -101,12 +101,12 @@ public final class JoinCall {
         boolean shaken = why instanceof SSLHandshakeException;
         return door
                 + (shaken
-                        ? " didn't take this machine for an invited one, or isn't of the token's cluster ("
-                        : " can't be" + " asked (")
+                        ? " did not accept this machine's invitation, or" + " belongs to a different cluster than the token ("
+                        : " could not be reached (")
                 + clean(String.valueOf(why.getMessage()))
                 + (shaken
-                        ? "); after a restart of that node make another token: carrel invite"
-                        : "); is its door's port open to this machine?");
+                        ? "); if that node was restarted, create a new token with `carrel invite`"
+                        : "); check that this machine is allowed to connect to that node's peer port");
     }
 
     private static String clean(String text) {

@@ -87,7 +87,7 @@ public final class JoinServer {
             node = new NodeId(asked.node());
             request = Base64.getDecoder().decode(asked.request());
         } catch (IOException | IllegalArgumentException senseless) {
-            return refused(from, "", "", "not the words of a newcomer");
+            return refused(from, "", "", "the join request is invalid");
         }
         try {
             return switch (issuer.admit(asked.id(), asked.secret(), node, isAlive, request)) {
@@ -100,7 +100,7 @@ public final class JoinServer {
     }
 
     private Answer welcome(InetAddress from, String token, NodeId node, Admitted.Welcome welcome) {
-        log.info("a machine joins node_id={} from={} token={}", node, from.getHostAddress(), token);
+        log.info("accepted a request to join node_id={} from={} token={}", node, from.getHostAddress(), token);
         audit.note(entry(Entry.OK, from, token, node.value()));
         Base64.Encoder text = Base64.getEncoder();
         return new Answer(
@@ -118,7 +118,7 @@ public final class JoinServer {
         int before = entryDue();
         if (before >= 0) {
             log.warn(
-                    "a newcomer was refused from={} token={} why=\"{}\" unwritten={}",
+                    "rejected a request to join from={} token={} why=\"{}\" unwritten={}",
                     from.getHostAddress(),
                     id,
                     why,
@@ -152,9 +152,9 @@ public final class JoinServer {
     private static String sentence(Invitations.Answer why) {
         return switch (why) {
             case GOOD -> "";
-            case UNKNOWN -> "this node gave out no such token (a restart forgets them); make one with carrel invite";
-            case USED -> "that token was used already; make another with carrel invite";
-            case OLD -> "that token is too old; make another with carrel invite";
+            case UNKNOWN -> "this node does not recognize the token (tokens are lost when a" + " node restarts); create a new token with `carrel invite`";
+            case USED -> "the token has already been used; create a new token with `carrel invite`";
+            case OLD -> "the token has expired; create a new token with `carrel invite`";
         };
     }
 }

@@ -71,7 +71,7 @@ final class Multiplexing {
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             log.info(
-                    "connection between nodes broken peer={} cause=\"{}\"",
+                    "peer connection lost peer={} cause=\"{}\"",
                     context.channel().remoteAddress(),
                     cause.toString());
             context.close();

@@ -102,7 +102,7 @@ public final class PeerCalls implements AutoCloseable {
             outages.answered(door);
             return Json.readAnswer(said, type);
         } catch (TimeoutException silent) {
-            String why = "the node at " + door + " doesn't answer within " + patience;
+            String why = "the node at " + door + " did not respond within " + patience;
             // where nobody was a moment ago, a Carrel is coming up: on a busy machine it answers later than it listens
             if (outages.isShort(door)) throw new Unavailable(why);
             throw new IOException(why, silent);
@@ -183,13 +183,13 @@ public final class PeerCalls implements AutoCloseable {
             int status = response.status().code();
             if (status == 200) answer.complete(body);
             else
-                answer.completeExceptionally(new IOException("the node answered " + status + ": "
+                answer.completeExceptionally(new IOException("the node responded with status " + status + ": "
                         + new String(body, 0, Math.min(body.length, 200), StandardCharsets.UTF_8)));
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            answer.completeExceptionally(new Unavailable("the connection broke before the answer"));
+            answer.completeExceptionally(new Unavailable("the connection closed before the node responded"));
         }
 
         @Override

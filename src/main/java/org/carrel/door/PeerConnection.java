@@ -70,7 +70,7 @@ final class PeerConnection {
             if (!connected.isSuccess()) opened.tryFailure(connected.cause());
             else if (!connected.getNow().attr(PEER).get().hasAny(answers))
                 opened.tryFailure(new OtherRole(
-                        "the node at " + door + " hasn't the role " + Role.words(answers) + " in its certificate"));
+                        "the certificate of the node at " + door + " does not grant the role " + Role.words(answers)));
             else
                 new Http2StreamChannelBootstrap(connected.getNow())
                         .handler(handler)
@@ -125,7 +125,7 @@ final class PeerConnection {
         Thread.ofVirtual().name("door-look-up").start(() -> {
             InetSocketAddress proxy = new InetSocketAddress(url.host(), url.port());
             if (proxy.isUnresolved()) {
-                fresh.tryFailure(new IOException("no way to the door " + url + ": there is no host of that name"));
+                fresh.tryFailure(new IOException("could not connect to the node at " + url + ": host not found"));
                 return;
             }
             try {
@@ -157,7 +157,7 @@ final class PeerConnection {
     }
 
     private IOException notConnected(Throwable cause) {
-        String why = "no connection to the door " + door + ": " + cause.getMessage();
+        String why = "could not connect to the node at " + door + ": " + cause.getMessage();
         boolean refused = cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException);
         return refused ? new Unavailable(why) : new IOException(why);
     }
@@ -187,7 +187,7 @@ final class PeerConnection {
                 // an objection to a certificate is said while the connection is open
                 boolean nobody =
                         !(cause instanceof SSLException) || !context.channel().isActive();
-                String why = "no handshake: " + cause.getMessage();
+                String why = "the TLS handshake failed: " + cause.getMessage();
                 if (cause instanceof SslHandshakeTimeoutException) fail(context, new Unavailable(whole(why), true));
                 else fail(context, nobody, why);
                 return;
@@ -198,7 +198,7 @@ final class PeerConnection {
                 fail(
                         context,
                         false,
-                        peer.isEmpty() ? "its certificate is refused" : "it doesn't speak " + protocol.alpn());
+                        peer.isEmpty() ? "its certificate was rejected" : "it does not support the protocol " + protocol.alpn());
                 return;
             }
             Channel channel = context.channel();
@@ -223,12 +223,12 @@ final class PeerConnection {
         }
 
         private String whole(String why) {
-            return "the door " + door + " can't be entered: " + why;
+            return "could not establish a peer connection to " + door + ": " + why;
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            fail(context, true, "it hung up");
+            fail(context, true, "the node closed the connection");
         }
 
         @Override

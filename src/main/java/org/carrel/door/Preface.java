@@ -73,7 +73,7 @@ public record Preface(
     static Optional<Preface> read(ByteBuf in) throws IOException {
         if (in.readableBytes() < 2) return Optional.empty();
         int length = in.getUnsignedShort(in.readerIndex());
-        if (length < JSON_LEAST || length > JSON_MOST) throw new IOException("its length is " + length);
+        if (length < JSON_LEAST || length > JSON_MOST) throw new IOException("invalid stream header length: " + length);
         if (in.readableBytes() < 2 + length) return Optional.empty();
         in.skipBytes(2);
         byte[] json = new byte[length];
@@ -97,7 +97,7 @@ public record Preface(
             Long waited) {
         Preface preface() {
             if (session == null || user == null || kind == null)
-                throw new IllegalArgumentException("a preface names session, user and kind");
+                throw new IllegalArgumentException("a stream header must contain the session, the user and the kind");
             return new Preface(
                     new SessionId(session),
                     Owner.parse(user),

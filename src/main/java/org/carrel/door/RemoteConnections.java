@@ -45,7 +45,7 @@ public final class RemoteConnections {
     ///         now, with another exception when it can't be reached
     public Future<Channel> open(SocketAddress door, Preface preface, Duration patience, ChannelHandler handler) {
         if (byDoor.size() >= DOORS_MOST && !byDoor.containsKey(door))
-            return loop.newFailedFuture(new IOException("more than " + DOORS_MOST + " doors"));
+            return loop.newFailedFuture(new IOException("cannot connect to more than " + DOORS_MOST + " nodes"));
         PeerConnection connection =
                 byDoor.computeIfAbsent(door, it -> new PeerConnection(loop, sockets, peerTls, Protocol.SESSION, it));
         Promise<Channel> opened = loop.newPromise();
@@ -89,7 +89,7 @@ public final class RemoteConnections {
             stream.writeAndFlush(bytes);
             ScheduledFuture<?> late = stream.eventLoop()
                     .schedule(
-                            () -> fail(stream, new IOException("no answer to the preface for " + patience)),
+                            () -> fail(stream, new IOException("the node did not respond to the stream header within " + patience)),
                             patience.toMillis(),
                             TimeUnit.MILLISECONDS);
             opened.addListener(done -> {
@@ -121,7 +121,7 @@ public final class RemoteConnections {
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            fail(context.channel(), new Unavailable("the door closed the connection"));
+            fail(context.channel(), new Unavailable("the other node closed the connection"));
         }
 
         @Override

@@ -92,7 +92,7 @@ final class SessionStream extends ChannelInboundHandlerAdapter {
             Optional<Preface> preface = Preface.read(early);
             preface.ifPresent(whole -> ask(context, whole));
         } catch (IOException senseless) {
-            log.info("preface refused peer={} why=\"{}\"", peer.node(), senseless.getMessage());
+            log.info("rejected an invalid stream header peer={} why=\"{}\"", peer.node(), senseless.getMessage());
             refuse(context, Status.BAD, Turned.PREFACE);
         }
     }
@@ -128,7 +128,7 @@ final class SessionStream extends ChannelInboundHandlerAdapter {
             } catch (InterruptedException closing) {
                 Thread.currentThread().interrupt();
             } catch (RuntimeException broken) {
-                log.error("admission broke session={} peer={}", preface.session(), peer.node(), broken);
+                log.error("could not check access to a session session={} peer={}", preface.session(), peer.node(), broken);
                 later(context, Status.BROKEN);
             }
         });
@@ -202,7 +202,7 @@ final class SessionStream extends ChannelInboundHandlerAdapter {
 
                     @Override
                     public void foreign(String who) {
-                        log.warn("foreign socket refused session={} peer=\"{}\"", preface.session(), who);
+                        log.warn("refused to connect to a session socket that belongs to another user session={} peer=\"{}\"", preface.session(), who);
                         refuse(context, Status.FOREIGN, Turned.WORKLOAD);
                     }
 

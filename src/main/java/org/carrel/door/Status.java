@@ -4,21 +4,21 @@ import java.util.Optional;
 
 /// The byte by which a door answers a preface. After `OPEN` follow the workload's bytes, after all others the end.
 public enum Status {
-    OPEN(0, "it is open"),
-    NOT_YET(1, "the session isn't ready yet"),
+    OPEN(0, "the connection is open"),
+    NOT_YET(1, "the session is not ready yet"),
     GONE(2, "the session has ended"),
     /// no such session, or not this user's
-    ABSENT(3, "there is no such session of this user"),
-    BAD(4, "the preface makes no sense"),
+    ABSENT(3, "the session was not found for this user"),
+    BAD(4, "the stream header is invalid"),
     /// the workload accepts no connection
-    SILENT(5, "the session accepts no connection"),
+    SILENT(5, "the session is not accepting connections"),
     /// somebody else listens where the workload should
-    FOREIGN(6, "its socket is held by another user"),
-    FULL(7, "too many connections at once"),
-    BROKEN(8, "something broke at that node"),
-    ROLE(9, "this node's certificate doesn't give it the role gateway"),
+    FOREIGN(6, "the session's socket belongs to another user"),
+    FULL(7, "too many concurrent connections"),
+    BROKEN(8, "internal error on the session's node"),
+    ROLE(9, "this node's certificate does not grant the gateway role"),
     /// to word that was left
-    ROOM(10, "there may be room now");
+    ROOM(10, "capacity may be available now");
 
     private final int code;
     private final String sentence;

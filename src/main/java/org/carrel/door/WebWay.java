@@ -87,7 +87,7 @@ final class WebWay extends ChannelInitializer<Channel> {
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            fail(context, "the proxy hung up");
+            fail(context, "the proxy closed the connection");
         }
 
         @Override
@@ -96,7 +96,7 @@ final class WebWay extends ChannelInitializer<Channel> {
         }
 
         private void fail(ChannelHandlerContext context, String why) {
-            greeted.tryFailure(new IOException("no way to the door " + url + ": " + why));
+            greeted.tryFailure(new IOException("could not connect to the node at " + url + ": " + why));
             context.close();
         }
     }

@@ -95,7 +95,7 @@ final class WorkloadGreeting implements WorkloadDial.Caller {
         }
 
         void late() {
-            fail(new IOException("no greeting for " + PATIENCE.toSeconds() + " s"));
+            fail(new IOException("the session sent no greeting within " + PATIENCE.toSeconds() + " s"));
         }
 
         private void fail(Throwable cause) {

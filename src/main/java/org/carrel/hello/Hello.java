@@ -41,7 +41,7 @@ public final class Hello {
             return 2;
         }
         Hello hello = args[0].equals("--socket") ? onSocket(Path.of(args[1])) : onPort(Integer.parseInt(args[1]));
-        System.out.println("hello listens on " + args[1]);
+        System.out.println("hello is listening on " + args[1]);
         hello.serve();
         return 0;
     }
@@ -89,7 +89,7 @@ public final class Hello {
 
     private static byte[] page() throws IOException {
         try (InputStream in = Hello.class.getResourceAsStream("/hello/index.html")) {
-            if (in == null) throw new IOException("hello/index.html is missing from the program");
+            if (in == null) throw new IOException("hello/index.html is missing from the Carrel installation");
             return in.readAllBytes();
         }
     }

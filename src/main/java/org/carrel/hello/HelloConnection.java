@@ -68,7 +68,7 @@ final class HelloConnection {
                     long now = words[0].equals("POST") ? counter.incrementAndGet() : counter.get();
                     answer(200, "application/json", bytes("{\"count\":" + now + "}"), words[0]);
                 }
-                default -> answer(404, "text/plain", bytes("nothing here"), words[0]);
+                default -> answer(404, "text/plain", bytes("not found"), words[0]);
             }
         }
     }
@@ -176,7 +176,7 @@ final class HelloConnection {
     }
 
     private void skipBody(Map<String, String> headers) throws IOException {
-        if (headers.containsKey("transfer-encoding")) throw new ProtocolException("this app takes no chunked bodies");
+        if (headers.containsKey("transfer-encoding")) throw new ProtocolException("this app does not accept chunked request bodies");
         long length = Long.parseLong(headers.getOrDefault("content-length", "0"));
         if (length < 0 || length > MAX_BODY) throw new ProtocolException("body too long");
         in.skipNBytes(length);

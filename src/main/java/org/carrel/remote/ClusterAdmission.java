@@ -46,7 +46,7 @@ public final class ClusterAdmission implements Admission, AutoCloseable {
         if (door.isEmpty()) return own;
         // whoever waits for the answer of a dead machine waits for seconds, each time
         if (neighbours.isOutOfReach(accessRequest.session(), door.get()) && !calls.isStarting(door.get()))
-            return new Verdict.Unreachable("its machine is out of everybody's reach");
+            return new Verdict.Unreachable("the session's server is unreachable");
         return ask(door.get(), accessRequest);
     }
 
@@ -67,7 +67,7 @@ public final class ClusterAdmission implements Admission, AutoCloseable {
                 default -> new Verdict.Absent();
             };
         } catch (IOException | IllegalArgumentException unreached) {
-            return new Verdict.Unreachable("its machine doesn't answer: " + unreached.getMessage());
+            return new Verdict.Unreachable("the session's server is not responding: " + unreached.getMessage());
         }
     }
 

@@ -64,8 +64,8 @@ public final class ClusterSessions implements Sessions {
         try {
             return there.get().share(id, by, change);
         } catch (IOException unheard) {
-            log.warn("who may use a session isn't changed session={} cause=\"{}\"", id, unheard.getMessage());
-            return new SharingAnswer.Refused("its machine doesn't answer, or is of an older version; try again later");
+            log.warn("could not change who may use a session session={} cause=\"{}\"", id, unheard.getMessage());
+            return new SharingAnswer.Refused("the session's server is not responding or runs an older version of Carrel; try again later");
         }
     }
 
@@ -77,7 +77,7 @@ public final class ClusterSessions implements Sessions {
         try {
             return asking.now();
         } catch (IOException unreached) {
-            log.warn("the node of a session doesn't answer session={} cause=\"{}\"", id, unreached.getMessage());
+            log.warn("could not reach the node of a session session={} cause=\"{}\"", id, unreached.getMessage());
             return Optional.empty();
         }
     }
@@ -88,7 +88,7 @@ public final class ClusterSessions implements Sessions {
         try {
             return there.isEmpty() ? here.log(id, lines) : there.get().log(id, lines);
         } catch (IOException unreached) {
-            return List.of("(its machine doesn't answer: " + unreached.getMessage() + ")");
+            return List.of("(the session's server is not responding: " + unreached.getMessage() + ")");
         }
     }
 

@@ -22,7 +22,7 @@ public final class DoorProbes implements Probes {
     @Override
     public MembershipClaim ask(Candidate door, MembershipClaim mine) throws IOException, InterruptedException {
         InetSocketAddress address = new InetSocketAddress(door.host(), door.port());
-        if (address.isUnresolved()) throw new IOException("no address is known of " + door.host());
+        if (address.isUnresolved()) throw new IOException("could not resolve the host name " + door.host());
         try {
             return NodeCalls.CLAIM
                     .ask(calls, address, ClaimInfo.of(mine), PATIENCE)
@@ -32,7 +32,7 @@ public final class DoorProbes implements Probes {
             calls.forget(address);
             throw silent;
         } catch (IllegalArgumentException nonsense) {
-            throw new IOException("no claim: " + nonsense.getMessage(), nonsense);
+            throw new IOException("the node sent invalid membership information: " + nonsense.getMessage(), nonsense);
         }
     }
 }

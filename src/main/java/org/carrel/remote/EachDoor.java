@@ -74,7 +74,7 @@ final class EachDoor implements AutoCloseable {
                 if (!doors.contains(door) && !answering.contains(door)) end(door, thread);
             });
         } catch (RuntimeException failed) {
-            log.error("other nodes' doors not looked at for={}", name, failed);
+            log.error("could not update the list of peers for={}", name, failed);
         }
         // a look takes as long as a name's; who closes doesn't wait for it
         if (closed) followed.values().forEach(Thread::interrupt);

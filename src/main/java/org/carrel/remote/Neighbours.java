@@ -318,7 +318,7 @@ public final class Neighbours implements Views, AutoCloseable {
                 Words.Known news = NodeCalls.SESSIONS.ask(calls, door, asked, Words.NEWS_PATIENCE.plusSeconds(5));
                 if (new NodeId(news.nodeId()).equals(me)) return false;
                 if (mark.isEmpty())
-                    log.info("neighbour answers door={} node_id={} node={}", door, news.nodeId(), news.node());
+                    log.info("connected to peer door={} node_id={} node={}", door, news.nodeId(), news.node());
                 if (samples) sampled = System.nanoTime();
                 if (samples || !news.mark().equals(mark.orElse(null))) hear(door, news);
                 mark = Optional.of(news.mark());
@@ -349,7 +349,7 @@ public final class Neighbours implements Views, AutoCloseable {
                 told = told.with(session.id(), session);
             }
             if (told.size() > SESSIONS_MOST)
-                throw new IllegalArgumentException("it tells of " + told.size() + " sessions");
+                throw new IllegalArgumentException("the node reported " + told.size() + " sessions, which exceeds the limit");
             Map<SessionId, Sample> samples =
                     RemoteSamples.heard(news.samples(), before == null ? Map.of() : before.samples, told.keySet());
             Optional<NodeId> node = Optional.of(new NodeId(news.nodeId()));

@@ -65,7 +65,7 @@ public final class NodeServer implements Calls, AutoCloseable {
     private final SessionNews news;
     private final RemoteLeases leases = new RemoteLeases();
     private volatile Probes.Answerer claims = asker -> {
-        throw new IllegalArgumentException("not a member yet");
+        throw new IllegalArgumentException("this node is not a cluster member yet");
     };
 
     /// @param views, admission and codes of this node, not of the cluster: no node leads on to a third
@@ -387,23 +387,23 @@ public final class NodeServer implements Calls, AutoCloseable {
     /// A node speaks for itself only.
     ClaimInfo claim(Peer peer, ClaimInfo said) {
         MembershipClaim asker = said.claim();
-        if (!asker.node().equals(peer.node())) throw new IllegalArgumentException("a claim of another node");
+        if (!asker.node().equals(peer.node())) throw new IllegalArgumentException("the membership information belongs to a different node than the caller");
         return ClaimInfo.of(claims.answer(asker));
     }
 
     /// Only for itself: whose certificate it becomes is who asks.
     Words.Renewed renew(Peer peer, Words.Renew asked) throws IOException {
-        Issuer signs = parts.trust().issuer().orElseThrow(() -> new IllegalArgumentException("this node can't sign"));
+        Issuer signs = parts.trust().issuer().orElseThrow(() -> new IllegalArgumentException("this node cannot sign certificates because it does not have the cluster's private key"));
         Set<Role> roles = asked.roles() == null ? peer.roles() : roles(asked.roles());
         byte[] signed = signs.renew(peer, roles, Base64.getDecoder().decode(asked.request()));
-        log.info("certificate renewed for a node peer={} roles=\"{}\"", peer.node(), Role.words(roles));
+        log.info("renewed a node's certificate peer={} roles=\"{}\"", peer.node(), Role.words(roles));
         return new Words.Renewed(Base64.getEncoder().encodeToString(signed));
     }
 
     private static Set<Role> roles(List<String> words) {
         Set<Role> roles = EnumSet.noneOf(Role.class);
         for (String word : words)
-            roles.add(Role.of(word).orElseThrow(() -> new IllegalArgumentException("no role of ours")));
+            roles.add(Role.of(word).orElseThrow(() -> new IllegalArgumentException("unknown node role")));
         return roles;
     }
 

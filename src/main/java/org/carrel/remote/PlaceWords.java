@@ -30,7 +30,7 @@ final class PlaceWords {
     private static final int NAME_MOST = 200;
 
     private static final String KNOWS_NO_CHOICES =
-            "its machine runs an older Carrel, which can't begin it as it was chosen; upgrade that one";
+            "the server runs an older version of Carrel that does not" + " support the selected options; upgrade that server";
 
     private PlaceWords() {}
 
@@ -410,8 +410,8 @@ final class PlaceWords {
                         report.warm(),
                         report.obstacle().orElse(null),
                         true);
-            case NodeAnswer.Now now -> throw new IllegalStateException("not an answer to a placement: " + now);
-            case NodeAnswer.Nothing nothing -> throw new IllegalStateException("not an answer to a placement");
+            case NodeAnswer.Now now -> throw new IllegalStateException("unexpected response to a placement request: " + now);
+            case NodeAnswer.Nothing nothing -> throw new IllegalStateException("unexpected response to a placement request");
         };
     }
 

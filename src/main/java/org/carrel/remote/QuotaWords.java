@@ -113,7 +113,7 @@ final class QuotaWords {
                     new LimitScope.OfUserInApp(Owner.parse(Wire.must(user, "user")), new AppId(Wire.must(app, "app")));
                 case "app" -> new LimitScope.OfApp(new AppId(Wire.must(app, "app")));
                 case "group" -> new LimitScope.OfGroup(PlaceWords.name(group));
-                default -> throw new IllegalArgumentException("no limit counts " + of);
+                default -> throw new IllegalArgumentException("unknown type of limit: " + of);
             };
             return new Limit(counted, most);
         }

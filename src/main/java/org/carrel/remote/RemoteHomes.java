@@ -66,6 +66,6 @@ final class RemoteHomes implements HomeDesk {
     }
 
     private static String why(@Nullable String refused) {
-        return refused == null ? "that machine doesn't say why not" : refused;
+        return refused == null ? "the node refused the request without giving a reason" : refused;
     }
 }

@@ -79,7 +79,7 @@ final class RemoteNode implements Node {
         try {
             return reading.apply(answer);
         } catch (IllegalArgumentException senseless) {
-            throw new IOException("the answer of the node at " + door + " makes no sense", senseless);
+            throw new IOException("the node at " + door + " sent an invalid response", senseless);
         }
     }
 

@@ -29,7 +29,7 @@ public final class RemoteNodes implements Nodes {
     @Override
     public Node at(NodeName name) throws IOException {
         OtherNode node = members.current().others().get(name);
-        if (node == null || node.hint().isEmpty()) throw new IOException("it is not known where " + name + " is");
+        if (node == null || node.hint().isEmpty()) throw new IOException("the address of node " + name + " is unknown");
         Candidate at = node.hint().get().door();
         return new RemoteNode(calls, neighbours, new InetSocketAddress(at.host(), at.port()));
     }

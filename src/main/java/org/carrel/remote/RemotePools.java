@@ -29,7 +29,7 @@ final class RemotePools implements Pools {
     }
 
     private <T> T some(@Nullable T told) throws IOException {
-        if (told == null) throw new IOException("its answer lacks what was asked");
+        if (told == null) throw new IOException("the node's response is missing the requested data");
         return told;
     }
 

@@ -29,7 +29,7 @@ public final class RemoteRenewal implements Trust.Renewal {
         Words.Renew asked = new Words.Renew(
                 Base64.getEncoder().encodeToString(request),
                 roles.stream().map(Role::word).toList());
-        IOException last = new IOException("no other node's door is known");
+        IOException last = new IOException("this node does not know the address of any other node");
         for (SocketAddress door : doors.get()) {
             try {
                 Words.Renewed answer = NodeCalls.RENEW.ask(calls, door, asked, PATIENCE);
@@ -37,7 +37,7 @@ public final class RemoteRenewal implements Trust.Renewal {
             } catch (IOException elsewhere) {
                 last = elsewhere;
             } catch (IllegalArgumentException nonsense) {
-                last = new IOException("no answer to a renewal: " + nonsense.getMessage(), nonsense);
+                last = new IOException("invalid response to the certificate renewal request: " + nonsense.getMessage(), nonsense);
             }
         }
         throw last;

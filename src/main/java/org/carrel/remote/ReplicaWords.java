@@ -143,7 +143,7 @@ final class ReplicaWords {
 
         Answer<ReplicaDesk.Replica> answer() {
             return replica == null
-                    ? new Answer.Refused<>(refused == null ? "that machine doesn't say why not" : refused)
+                    ? new Answer.Refused<>(refused == null ? "the node refused the request without giving a reason" : refused)
                     : new Answer.Done<>(replica.replica());
         }
     }

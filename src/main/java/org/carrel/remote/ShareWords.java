@@ -65,7 +65,7 @@ final class ShareWords {
                 case "dismiss" -> new SharingChange.Dismiss(new UserId(Wire.must(name, "name")));
                 case "withdraw" -> new SharingChange.Withdraw(Wire.must(name, "name"));
                 case "end-all" -> new SharingChange.EndAll();
-                default -> throw new IllegalArgumentException("this node doesn't know how to " + what);
+                default -> throw new IllegalArgumentException("this node does not support the sharing action " + what);
             };
         }
     }

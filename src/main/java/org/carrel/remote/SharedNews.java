@@ -125,13 +125,13 @@ public final class SharedNews implements AutoCloseable {
             try {
                 users.add(words.registered());
             } catch (IllegalArgumentException senseless) {
-                log.warn("a user of another node makes no sense here", senseless);
+                log.warn("ignored an invalid user record from another node", senseless);
             }
         return users;
     }
 
     private static void require(boolean fits) {
-        if (!fits) throw new IllegalArgumentException("it tells too much at once");
+        if (!fits) throw new IllegalArgumentException("the node sent too many updates in one response");
     }
 
     @Override

@@ -131,7 +131,7 @@ final class BackupSide implements NodeBackup.Source, AutoCloseable {
         if (name.equals(FILES)) return files();
         if (name.equals(LEDGER)) return this::writeLedger;
         if (!name.startsWith(HOMES) || !name.endsWith(TAR) || homes.isEmpty())
-            throw new IOException("this node has no " + name + " in its backup");
+            throw new IOException("the backup of this node has no part named " + name);
         HomeFiles files = homes.get();
         Owner owner = ownerOf(name);
         return to -> {

@@ -15,7 +15,7 @@ import org.carrel.trust.Trust;
 /// Shuts machines out of the cluster, where its private key is. A node that is alone knows no other.
 final class ClusterShutOuts implements ShutOuts {
     private static final Answer NO_KEY =
-            new Answer.Impossible("this node joined by a token itself; ask one that has the cluster's key");
+            new Answer.Impossible("this node joined with a token and does not have the cluster's" + " private key; run the command on a node that has the key");
 
     private final Optional<Trust> trust;
     private final Views members;
@@ -44,7 +44,7 @@ final class ClusterShutOuts implements ShutOuts {
                 .findFirst();
         Optional<NodeId> id = member.map(OtherNode::id).or(() -> id(node));
         if (id.isEmpty() || trust.isEmpty()) return new Answer.Unknown();
-        if (id.get().equals(trust.get().node())) return new Answer.Impossible("that is this node itself");
+        if (id.get().equals(trust.get().node())) return new Answer.Impossible("a node cannot revoke itself; run the command on another node");
         String name = member.map(other -> other.name().value()).orElse(node);
         return say(id.get(), name, true);
     }
@@ -56,7 +56,7 @@ final class ClusterShutOuts implements ShutOuts {
                 .toList();
         if (meant.isEmpty()) return new Answer.Unknown();
         if (meant.size() > 1)
-            return new Answer.Impossible("several machines of that name are shut out; say which by its id");
+            return new Answer.Impossible("several revoked nodes have this name; specify the node by its ID");
         return say(meant.getFirst().node(), meant.getFirst().name(), false);
     }
 

@@ -132,8 +132,7 @@ final class ClusterSide implements AutoCloseable {
     static Optional<ClusterKey> key(Settings settings) throws IOException {
         if (!Files.exists(settings.cluster().key())) return Optional.empty();
         if (!Privileges.isRoot())
-            throw new IOException("without root all sessions run as this program does and could read the cluster key "
-                    + settings.cluster().key() + ": start Carrel as root, or move the key away to be alone");
+            throw new IOException("a cluster node must be started as root, because sessions would otherwise" + " run as the same user as Carrel and could read the cluster key " + settings.cluster().key() + ". Start Carrel as root, or move the key elsewhere to run a single node");
         return Optional.of(ClusterKey.open(settings.cluster().key()));
     }
 
@@ -185,7 +184,7 @@ final class ClusterSide implements AutoCloseable {
         codes = auth.codes();
         gates = new ConnectionLimiters();
         nodes = name -> {
-            if (!name.equals(me)) throw new IOException("there is no other node");
+            if (!name.equals(me)) throw new IOException("this node is not part of a cluster, so there are no other nodes");
             return here;
         };
     }
@@ -273,8 +272,7 @@ final class ClusterSide implements AutoCloseable {
         Path aside = ledger.resolve("ledger.of-" + other);
         if (Books.layAside(ledger, aside))
             log.warn(
-                    "the ledger of another machine is laid aside, that one tells of it; if this disk or card was moved,"
-                            + " not copied, stop Carrel and move the files back from={} to={}",
+                    "moved another node's usage ledger aside, because that node" + " reports its own usage; if this disk was moved here rather than" + " copied, stop Carrel and move the files back from={} to={}",
                     aside,
                     ledger);
         return me;
@@ -316,11 +314,11 @@ final class ClusterSide implements AutoCloseable {
 
     /// Tokens for machines that shall become nodes; only where the cluster's private key is.
     Invites.Invited invite(Duration life, Set<String> words) {
-        if (peering.isEmpty()) return new Invites.Invited.Impossible("this node has no cluster; carrel init makes one");
+        if (peering.isEmpty()) return new Invites.Invited.Impossible("this node is not part of a cluster; create one with `carrel init`");
         Optional<JoinServer> joins = peering.get().joins();
         if (joins.isEmpty())
             return new Invites.Invited.Impossible(
-                    "this node joined by a token itself; ask one that has the cluster's key");
+                    "this node joined with a token and does not have the cluster's" + " private key; run the command on a node that has the key");
         Set<Role> roles = words.stream().flatMap(word -> Role.of(word).stream()).collect(Collectors.toSet());
         return joins.get()
                 .invite(life, roles)
@@ -348,7 +346,7 @@ final class ClusterSide implements AutoCloseable {
             return List.of(
                     new Candidate(address.getHostAddress(), settings.cluster().door()).toString());
         } catch (IOException unknown) {
-            throw new UncheckedIOException("this node doesn't know its own address", unknown);
+            throw new UncheckedIOException("could not determine this node's address", unknown);
         }
     }
 
@@ -363,29 +361,29 @@ final class ClusterSide implements AutoCloseable {
         for (DoorCounts.Turned why : DoorCounts.Turned.values())
             metrics.counter(
                     "carrel_door_turned_away",
-                    "Connections of other nodes, or to sessions, that were turned away at the door",
+                    "Peer connections and session streams rejected at the peer port",
                     Map.of("why", why.word()),
                     () -> counts.turned(why));
         for (PeerRefusals.Cause cause : PeerRefusals.Cause.values())
             metrics.counter(
                     "carrel_peers_refused",
-                    "Certificates of other nodes that were refused",
+                    "Peer certificates that were rejected",
                     Map.of("cause", cause.word()),
                     () -> trust.refusals().count(cause));
         metrics.gauge(
                 "carrel_nodes_shut_out",
-                "Machines that are let in no more",
+                "Number of revoked nodes",
                 Map.of(),
                 () -> trust.shutOut().words().stream()
                         .filter(ShutOutList.Word::out)
                         .count());
-        metrics.gauge("carrel_door_connections", "Open connections of other nodes", Map.of(), counts::connections);
+        metrics.gauge("carrel_door_connections", "Open connections from other nodes", Map.of(), counts::connections);
         metrics.gauge(
-                "carrel_door_streams", "Open connections to sessions through the door", Map.of(), counts::streams);
-        metrics.counter("carrel_door_opened", "Connections to sessions through the door", Map.of(), counts::opened);
+                "carrel_door_streams", "Open connections to sessions through the peer port", Map.of(), counts::streams);
+        metrics.counter("carrel_door_opened", "Connections opened to sessions through the peer port", Map.of(), counts::opened);
         metrics.gauge(
                 "carrel_certificate_until",
-                "When this node's certificate expires, in seconds since 1970",
+                "Expiry time of this node's certificate, in seconds since 1970",
                 Map.of(),
                 () -> trust.validUntil().getEpochSecond());
     }

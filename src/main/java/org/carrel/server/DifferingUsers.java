@@ -43,9 +43,9 @@ public record DifferingUsers(Views views, Nodes nodes, Supplier<FileUsers> own) 
         String who = names.size() > NAMED_MOST ? some + " and " + (names.size() - NAMED_MOST) + " more" : some;
         return new Trouble(
                 ABOUT,
-                "the users file of " + node + " is another one than here"
-                        + (who.isEmpty() ? "" : "; it differs in " + who),
-                "copy the file, or let the cluster keep these users: carrel user import FILE");
+                "the users file on " + node + " differs from the one on this node"
+                        + (who.isEmpty() ? "" : "; affected users: " + who),
+                "copy the same users file to every node, or move these users to" + " the cluster's user registry with `carrel user import FILE`");
     }
 
     /// Of files that are told in part only what both parts reach.

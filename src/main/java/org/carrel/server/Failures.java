@@ -23,11 +23,11 @@ final class Failures {
             step.run();
         } catch (Exception failed) {
             count++;
-            log.warn("{} failed cause={}", what, failed.toString(), failed);
+            log.warn("a step of {} failed cause={}", what, failed.toString(), failed);
         }
     }
 
     void report() {
-        if (count > 0) log.warn("{} ended with failures={}", what, count);
+        if (count > 0) log.warn("{} finished with errors failures={}", what, count);
     }
 }

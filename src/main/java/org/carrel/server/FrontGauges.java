@@ -27,28 +27,28 @@ final class FrontGauges {
 
     static void bind(Metrics metrics, ChildKeeper children) {
         String name = "carrel_front_computations_ended";
-        String help = "Processes of single connections that were ended here";
+        String help = "Per-connection processes that this node terminated";
         metrics.counter(name, help, Map.of("reason", "client-gone"), children::ended);
         metrics.counter(name, help, Map.of("reason", "by-hand"), children::endedByHand);
     }
 
     static void bind(Metrics metrics, AppId app, FrontCounts counts) {
         Map<String, String> of = Map.of("app", app.value());
-        metrics.gauge("carrel_front_connections", "Connections of clients on a copy", of, counts::open);
-        metrics.gauge("carrel_front_waiting", "Clients that wait for a copy", of, counts::waiting);
-        metrics.counter("carrel_front_served", "Connections that have been on a copy", of, counts::served);
-        metrics.counter("carrel_front_elsewhere", "Copies that took a client not", of, counts::elsewhere);
+        metrics.gauge("carrel_front_connections", "Client connections currently assigned to a service replica", of, counts::open);
+        metrics.gauge("carrel_front_waiting", "Clients waiting for a service replica", of, counts::waiting);
+        metrics.counter("carrel_front_served", "Client connections that were assigned to a service replica", of, counts::served);
+        metrics.counter("carrel_front_elsewhere", "Times a service replica did not accept a client", of, counts::elsewhere);
         metrics.counter(
-                "carrel_front_refused_commands", "Commands that were not passed on", of, counts::refusedCommands);
+                "carrel_front_refused_commands", "Client commands that were blocked", of, counts::refusedCommands);
         metrics.counter("carrel_front_bytes_from_clients", "Bytes received", of, counts::fromClients);
         metrics.counter("carrel_front_bytes_to_clients", "Bytes sent", of, counts::toClients);
         counts.timedBy(
-                metrics.times("carrel_front_wait", "From connecting to being on a copy", of, TIMES),
-                metrics.times("carrel_front_answer", "From a question to the beginning of its answer", of, TIMES));
+                metrics.times("carrel_front_wait", "Time from connecting until a service replica is assigned", of, TIMES),
+                metrics.times("carrel_front_answer", "Time from a request to the start of its response", of, TIMES));
         for (Ended why : Ended.values())
             metrics.counter(
                     "carrel_front_ended",
-                    "Connections that ended or never began",
+                    "Connections that ended or were rejected, by reason",
                     Map.of("app", app.value(), "reason", why.name().toLowerCase(Locale.ROOT)),
                     () -> counts.of(why));
     }

@@ -72,13 +72,13 @@ final class HotRestart {
             kept.clear();
             listeners().forEach(Listening::close);
             log.info(
-                    "hot restart done successor={} left={} took_ms={}",
+                    "hot restart completed successor={} left={} took_ms={}",
                     successor.pid(),
                     departure.connections(),
                     TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
             return true;
         } catch (IOException failed) {
-            log.warn("hot restart failed, going on successor={} cause=\"{}\"", successor.pid(), failed.getMessage());
+            log.warn("hot restart failed, this process keeps serving successor={} cause=\"{}\"", successor.pid(), failed.getMessage());
             if (!behind) server.closeBehind();
             return false;
         }

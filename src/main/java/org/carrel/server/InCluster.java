@@ -70,15 +70,15 @@ final class InCluster implements Members, AutoCloseable {
         for (OtherNode.State state : OtherNode.State.values())
             metrics.gauge(
                     "carrel_cluster_nodes",
-                    "Other nodes as this one sees them",
+                    "Number of other nodes in each state, as seen by this node",
                     Map.of("state", state.word()),
                     () -> wide.current().others().values().stream()
                             .filter(node -> node.state() == state)
                             .count());
-        metrics.gauge("carrel_cluster_member", "1 for a member", Map.of(), () -> membership.isMember() ? 1 : 0);
+        metrics.gauge("carrel_cluster_member", "1 if this node is a cluster member, otherwise 0", Map.of(), () -> membership.isMember() ? 1 : 0);
         metrics.counter(
                 "carrel_cluster_candidates_passed_over",
-                "Names on the network and candidates beyond the bounds",
+                "Discovered names and peer candidates that were ignored because a limit was reached",
                 Map.of(),
                 membership::passedOver);
     }

@@ -21,15 +21,15 @@ final class InvitationMail {
 
     private static Mail mail(MailAddress to, String user, String link) {
         String portal = URI.create(link).getAuthority();
-        return new Mail(to, "Your access to " + portal, """
+        return new Mail(to, "Your account on " + portal, """
                 Hello,
 
-                you can sign in at %s now. Your user name is: %s
+                You now have an account on %s. Your user name is: %s
 
-                Choose your password here. The link works once, and for a week:
+                Open the link below to choose your password. The link can be used once and expires in one week.
                 %s
 
-                Whoever has this link can come in as you, so keep it to yourself.
+                Do not share this link. Anyone who has it can sign in as you.
                 """.formatted(portal, user, link));
     }
 }

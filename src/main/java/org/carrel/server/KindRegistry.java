@@ -63,13 +63,11 @@ public final class KindRegistry {
     /// Why an app can't run on this machine, with the next step; empty when it can.
     public Optional<String> obstacle(App app) {
         KindDriver kind = kinds.get(app.kind());
-        if (kind == null) return Optional.of("this program knows no app kind " + app.kind());
+        if (kind == null) return Optional.of("this version of Carrel does not support the app kind " + app.kind());
         if (app.service().flatMap(Service::front).isPresent() && !hasFront(app))
-            return Optional.of("port is for kinds that don't speak HTTP (" + withFronts() + "); " + app.kind()
-                    + " is served by name");
+            return Optional.of("`port` is only for app kinds that do not use HTTP (" + withFronts() + "); a service of kind " + app.kind() + " is reached by its host name");
         if (app.isContained() && !traits.has(app.kind(), KindTrait.FITS_IN_CONTAINERS))
-            return Optional.of("apps of the kind " + app.kind() + " don't run in containers: say kind: "
-                    + traits.namesWith(KindTrait.RUNS_ANY_IMAGE) + ", and a command that serves HTTP on {port}");
+            return Optional.of("apps of kind " + app.kind() + " cannot run in containers; use kind: " + traits.namesWith(KindTrait.RUNS_ANY_IMAGE) + " with a command that serves HTTP on {port}");
         return kind.obstacle(app);
     }
 

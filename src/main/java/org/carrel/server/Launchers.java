@@ -78,7 +78,7 @@ public final class Launchers implements AutoCloseable {
 
     public static Launchers ofOneUid(Settings settings) throws IOException {
         if (!settings.accounts().isEmpty())
-            log.warn("sessions.accounts has no effect, because Carrel wasn't started by root");
+            log.warn("sessions.accounts has no effect because Carrel was not started as root");
         return new Launchers(directories(settings), Optional.empty(), PasswordProviders.begin(settings.providers()));
     }
 
@@ -108,7 +108,7 @@ public final class Launchers implements AutoCloseable {
         if (OidcSettings.of(settings.providers()).findAny().isPresent()) OidcProviders.openLibrary();
         root.get().ahead().await();
         Privileges.dropTo(account.uid(), account.gid());
-        log.info("root given up uid={} gid={}", account.uid(), account.gid());
+        log.info("dropped root privileges uid={} gid={}", account.uid(), account.gid());
     }
 
     /// What this program will write as somebody else is made theirs, as root.
@@ -162,16 +162,14 @@ public final class Launchers implements AutoCloseable {
             if (rights.contains(PosixFilePermission.GROUP_READ)
                     && Files.getAttribute(file, "unix:gid").equals(account.gid())) return;
             throw new IOException(
-                    file + " can't be given to group " + account.gid()
-                            + ", as which Carrel reads it (" + fixed.getReason() + "); where it comes from: chgrp "
-                            + account.gid() + " and chmod g+r, or chmod o+r",
+                    file + " must be readable by Carrel's group " + account.gid() + ", but its permissions could not be changed (" + fixed.getReason() + "). On the original file, run chgrp " + account.gid() + " and chmod g+r, or run chmod o+r",
                     fixed);
         }
     }
 
     /// To be closed by whoever asked.
     ProcessLauncher launcher() throws IOException {
-        if (root.isPresent() && Privileges.isRoot()) throw new IllegalStateException("root has not been given up");
+        if (root.isPresent() && Privileges.isRoot()) throw new IllegalStateException("root privileges have not been dropped");
         return root.isPresent() ? root.get().starter().launcher(directories) : ProcessLauncher.ofOneUid(directories);
     }
 

@@ -118,7 +118,7 @@ final class LocalNode implements Node {
     }
 
     private static <T> T there(Optional<T> part, String what) throws IOException {
-        return part.orElseThrow(() -> new IOException("this node has no " + what + ", or has just started"));
+        return part.orElseThrow(() -> new IOException("this node has no " + what + ", or it is still starting"));
     }
 
     @Override
@@ -200,12 +200,12 @@ final class LocalNode implements Node {
 
     @Override
     public HomeDesk homes() throws IOException {
-        return there(homes, "homes of its own");
+        return there(homes, "local home directories");
     }
 
     @Override
     public ReplicaDesk replicas() throws IOException {
-        return there(replicas, "replicas of homes");
+        return there(replicas, "replicas of home directories");
     }
 
     @Override
@@ -233,7 +233,7 @@ final class LocalNode implements Node {
         try {
             return lookup.get(ACCOUNT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException failed) {
-            throw new IOException("this machine doesn't tell the account of " + user, failed);
+            throw new IOException("this node could not look up the Linux account of " + user, failed);
         }
     }
 

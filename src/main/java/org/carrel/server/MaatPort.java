@@ -95,12 +95,12 @@ final class MaatPort implements AutoCloseable {
         face.asked()
                 .forEach((word, count) -> metrics.counter(
                         "carrel.maat.requests",
-                        "Answers to balancers that wanted to send a user here",
+                        "Responses to load balancers that asked to send a user to this node",
                         Map.of("answer", word),
                         count::sum));
-        metrics.counter("carrel.maat.refused", "Balancers turned away", Map.of("reason", "address"), face::strangers);
-        metrics.counter("carrel.maat.refused", "Balancers turned away", Map.of("reason", "rate"), face::hasty);
-        metrics.gauge("carrel.maat.waiting", "Users sent here who have no process yet", Map.of(), face::waiting);
+        metrics.counter("carrel.maat.refused", "Load balancer requests that were rejected", Map.of("reason", "address"), face::strangers);
+        metrics.counter("carrel.maat.refused", "Load balancer requests that were rejected", Map.of("reason", "rate"), face::hasty);
+        metrics.gauge("carrel.maat.waiting", "Users sent to this node who do not have a process yet", Map.of(), face::waiting);
     }
 
     private static Pages pages(Handler face) {
@@ -112,17 +112,17 @@ final class MaatPort implements AutoCloseable {
 
             @Override
             public Answer beside(Request request, Destination.Beside place) {
-                return Answer.text(404, "404: no sessions here\n");
+                return Answer.text(404, "404: this port does not serve sessions\n");
             }
 
             @Override
             public Answer besideService(Request request, Destination.BesideService place) {
-                return Answer.text(404, "404: no services here\n");
+                return Answer.text(404, "404: this port does not serve services\n");
             }
 
             @Override
             public Answer instead(Request request, Destination.InSession place, Hindrance hindrance) {
-                return Answer.text(404, "404: no sessions here\n");
+                return Answer.text(404, "404: this port does not serve sessions\n");
             }
         };
     }

@@ -69,7 +69,7 @@ public final class NodeRestore implements AutoCloseable {
         Path state = Path.of(node.state());
         if (StartupChecks.isInUse(state.resolve("agent")))
             throw new IOException(
-                    "Carrel runs here with " + state + "; end it first, its sessions go on: systemctl stop carrel");
+                    "Carrel is running with the state directory " + state + ". Stop it first (sessions keep running): systemctl stop carrel");
     }
 
     /// of users and services
@@ -164,8 +164,7 @@ public final class NodeRestore implements AutoCloseable {
         return switch (configuration.loadToJoin()) {
             case Loaded.Usable(var usable, var _) -> usable;
             case Loaded.Unusable(var report) ->
-                throw new IOException("the settings are back, but don't hold on this machine; mend " + file
-                        + " and restore again:\n" + report.pretty());
+                throw new IOException("the settings were restored, but they are not valid on this machine; fix " + file + " and run the restore again:\n" + report.pretty());
         };
     }
 
@@ -184,7 +183,7 @@ public final class NodeRestore implements AutoCloseable {
     }
 
     private Settings restored() throws IOException {
-        if (settings == null) throw new IOException("the archive has no settings of " + node.name());
+        if (settings == null) throw new IOException("the backup contains no settings for node " + node.name());
         return settings;
     }
 

@@ -26,7 +26,7 @@ record NodeTroubles(LiveAppCatalog catalogue, UsersFile users, List<Troubles> mo
         return problem.map(SettingsReport::lines).orElse(List.of()).stream()
                 .limit(MOST)
                 .map(line -> new Trouble(
-                        "settings", line, "mend it; until then the apps of before stay. carrel check shows the line"))
+                        "settings", line, "fix the settings file; `carrel check` shows the line." + " Until then, Carrel keeps the previous list of apps"))
                 .toList();
     }
 
@@ -34,11 +34,11 @@ record NodeTroubles(LiveAppCatalog catalogue, UsersFile users, List<Troubles> mo
         return faults.stream()
                 .limit(MOST)
                 .map(fault -> fault.line() == 0
-                        ? new Trouble("users", file + ": " + fault.what(), "mend the file; it is read again at once")
+                        ? new Trouble("users", file + ": " + fault.what(), "fix the users file; Carrel reloads it automatically")
                         : new Trouble(
                                 "users",
                                 file + ":" + fault.line() + ": " + fault.what(),
-                                "mend the line, which doesn't count as it is; the file is read again at once"))
+                                "fix this line, which is ignored until then; Carrel reloads the users file automatically"))
                 .toList();
     }
 }

@@ -90,9 +90,8 @@ final class PoolSide implements Pools, AutoCloseable {
             if (managed.contains(pool)) continue;
             Trouble trouble = new Trouble(
                     "pools",
-                    "this node can't manage the pool " + pool.name()
-                            + ": it isn't a gateway, and neither machines nor the other nodes would heed it",
-                    "take the pool out of this node's settings, or let it join anew as a gateway");
+                    "this node cannot manage the pool " + pool.name() + " because it does not have the gateway role",
+                    "remove the pool from this node's settings, or join" + " the node to the cluster again as a gateway");
             log.warn("{}; {}", trouble.what(), trouble.next());
             troubles.add(trouble);
         }
@@ -110,8 +109,7 @@ final class PoolSide implements Pools, AutoCloseable {
         }
         byte[] seed = Files.readAllBytes(file);
         if (seed.length != OrderKey.SEED_BYTES)
-            throw new IOException(file + " is damaged; machines of pools that run know no other key: bring it back, or"
-                    + " remove it and end them");
+            throw new IOException(file + " is damaged, and running pool machines accept only this key; restore the" + " file from a backup, or delete it and terminate those machines");
         return seed;
     }
 
@@ -123,7 +121,7 @@ final class PoolSide implements Pools, AutoCloseable {
                     if (!opened.complete(pools)) pools.close();
                 } catch (IOException | RuntimeException failed) {
                     failure = Optional.of(String.valueOf(failed.getMessage()));
-                    log.error("pools can't be managed yet again_in={} cause=\"{}\"", AGAIN, failed.getMessage());
+                    log.error("could not start managing pools, will retry again_in={} cause=\"{}\"", AGAIN, failed.getMessage());
                     Thread.sleep(AGAIN);
                 }
             }
@@ -152,11 +150,11 @@ final class PoolSide implements Pools, AutoCloseable {
 
     private ManagedPools pools() throws IOException, InterruptedException {
         if (!opened.isDone() && failure.isPresent())
-            throw new IOException("the pools of this machine can't be managed yet: " + failure.get());
+            throw new IOException("this node could not start managing its pools yet: " + failure.get());
         try {
             return opened.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException later) {
-            throw new IOException("the pools of this machine aren't managed yet; its log says why", later);
+            throw new IOException("this node is not managing its pools yet; see the node's log for the reason", later);
         }
     }
 

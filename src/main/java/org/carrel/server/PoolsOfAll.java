@@ -61,8 +61,7 @@ final class PoolsOfAll implements Pools {
         over.removeIf(key -> !key.startsWith(MANAGES) || now.containsKey(key));
         for (String key : over)
             log.warn(
-                    "this node no longer manages a pool; if no other does, its machines run on and cost money: put it"
-                            + " back into the settings, drain it, and take it out when it is empty pool={}",
+                    "this node no longer manages a pool; unless another node manages it, the" + " pool's machines keep running and cost money. Add the pool to the" + " settings again, drain it, and remove it when it is empty pool={}",
                     key.substring(MANAGES.length()));
         if (!now.isEmpty() || !over.isEmpty()) own.change(new Metadata.Change(now, over));
     }
@@ -102,8 +101,8 @@ final class PoolsOfAll implements Pools {
         if (silent.isPresent()) throw silent.get();
         Set<String> names = new TreeSet<>();
         all.forEach(manager -> names.addAll(manager.pools()));
-        throw new IllegalArgumentException("there is no pool \"" + pool + "\"; "
-                + (names.isEmpty() ? "no node's settings name one" : "there are " + String.join(", ", names)));
+        throw new IllegalArgumentException("pool \"" + pool + "\" not found; "
+                + (names.isEmpty() ? "no pools are configured on any node" : "available pools: " + String.join(", ", names)));
     }
 
     /// Nobody waits for a node that is known to be out of reach.
@@ -115,7 +114,7 @@ final class PoolsOfAll implements Pools {
         for (Manager manager : managers()) {
             if (isListed(manager.pools(), found)) continue;
             try {
-                if (manager.isSilent()) throw new IOException("out of reach");
+                if (manager.isSilent()) throw new IOException("unreachable");
                 // who has just begun knows less than another manager of the same pool
                 for (Pool pool : nodes.at(manager.node()).pools().all().pools())
                     found.merge(pool.rules().name(), pool, (before, next) -> before.isListed() ? before : next);

@@ -35,17 +35,17 @@ public final class Privileges {
     public static int uid() throws IOException {
         for (String line : Files.readAllLines(OURSELVES))
             if (line.startsWith("Uid:")) return Integer.parseInt(line.split("\\s+")[2]);
-        throw new IOException(OURSELVES + " doesn't say as whom this program runs");
+        throw new IOException(OURSELVES + " does not show which user this process runs as");
     }
 
     /// Makes ready what giving up root needs, which takes a while the first time. From any thread.
     static void prepare() {
-        if (Native.CALL.type().parameterCount() == 0) throw new IllegalStateException("calls have no parameters");
+        if (Native.CALL.type().parameterCount() == 0) throw new IllegalStateException("a native call must have parameters");
     }
 
     /// @throws IOException when any step is refused; the caller must then stop, since half a change is none
     static void dropTo(int uid, int gid) throws IOException {
-        if (uid <= 0 || gid <= 0) throw new IOException("will not drop to uid " + uid + ", gid " + gid);
+        if (uid <= 0 || gid <= 0) throw new IOException("refusing to drop privileges to uid " + uid + ", gid " + gid);
         must("setgroups", call("setgroups", 0, 0));
         must("setresgid", call("setresgid", gid, gid, gid));
         must("setresuid", call("setresuid", uid, uid, uid));
@@ -53,11 +53,11 @@ public final class Privileges {
         // a process that changed its uid hides its own /proc files from itself; we read our figures there
         must("prctl", call("prctl", PR_SET_DUMPABLE, 1));
         if (call("setuid", 0) == 0 || call("geteuid") != uid || call("getegid") != gid)
-            throw new IOException("root could not be given up; Carrel does not go on like this");
+            throw new IOException("could not drop root privileges, and Carrel refuses to keep running as root");
     }
 
     private static void must(String step, int result) throws IOException {
-        if (result != 0) throw new IOException("giving up root failed at " + step);
+        if (result != 0) throw new IOException("could not drop root privileges; the failed step was " + step);
     }
 
     private static int call(String function, long... arguments) throws IOException {
@@ -66,7 +66,7 @@ public final class Privileges {
             return (int) Native.CALL.invokeExact(
                     Native.LINKER.defaultLookup().findOrThrow(function), all[0], all[1], all[2], all[3], all[4]);
         } catch (Throwable t) {
-            throw new IOException("calling " + function + " failed", t);
+            throw new IOException("the call to " + function + " failed", t);
         }
     }
 

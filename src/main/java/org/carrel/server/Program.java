@@ -24,7 +24,7 @@ public final class Program {
                     .getLocation()
                     .toURI());
         } catch (URISyntaxException impossible) {
-            throw new IllegalStateException("the program doesn't know where it lies", impossible);
+            throw new IllegalStateException("could not determine where Carrel is installed", impossible);
         }
     }
 
@@ -100,7 +100,7 @@ public final class Program {
                 WriteFault.permit(made, "rwxr-xr-x");
             }
             try (var in = Program.class.getResourceAsStream("/" + name)) {
-                if (in == null) throw new IOException(name + " is missing from the program");
+                if (in == null) throw new IOException(name + " is missing from the Carrel installation");
                 put(in.readAllBytes(), to);
             }
         }

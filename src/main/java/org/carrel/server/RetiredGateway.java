@@ -86,7 +86,7 @@ final class RetiredGateway {
         for (HandedConnection handedConnection : departure.parcels()) give(handedConnection);
         tell(List.of());
         log.info(
-                "nothing left to finish cut_off={} took_s={}",
+                "finished draining connections cut_off={} took_s={}",
                 departure.connections() + throughDoor.getAsInt(),
                 TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began));
     }

@@ -52,7 +52,7 @@ final class RetiredSessions {
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         } catch (IllegalArgumentException malformed) {
-            log.warn("the predecessor told of a connection that can't be", malformed);
+            log.warn("ignored an invalid connection report from the previous process", malformed);
         }
     }
 }

@@ -258,8 +258,8 @@ public final class Server implements AutoCloseable {
             open(new SessionEntries(agent, audit, time));
             EndedLogs endedLogs = open(new EndedLogs(agent, agent::log, settingsMapping.endedLogs(), time));
             SessionHistory history = open(new SessionHistory(agent, Launchers.historyFile(settings), time));
-            metrics.counter("carrel.audit.entries", "entries in the audit log", Map.of(), audit::written);
-            metrics.counter("carrel.audit.lost", "entries in the program's log only", Map.of(), audit::lost);
+            metrics.counter("carrel.audit.entries", "Entries written to the audit log", Map.of(), audit::written);
+            metrics.counter("carrel.audit.lost", "Audit entries that could only be written to the program log", Map.of(), audit::lost);
 
             ledger = open(new UsageLedger(settings, agent, users, metrics, began, time));
             boolean copied = me.isPresent() && me.get().copiedFrom().isPresent();
@@ -375,7 +375,7 @@ public final class Server implements AutoCloseable {
                         || deadline.isOver(time.instant(), cluster.othersAnswer()),
                 ledger.usedTime(ledgers),
                 time));
-        metrics.gauge("carrel.placements", "begins that are under way or wait", Map.of(), placements::size);
+        metrics.gauge("carrel.placements", "Session start requests that are in progress or waiting", Map.of(), placements::size);
         agent.keepWarm(placements::warm);
         return placements;
     }
@@ -559,7 +559,7 @@ public final class Server implements AutoCloseable {
     void accept() throws InterruptedException {
         long began = System.nanoTime();
         cluster.awaitOthers(OTHERS_PATIENCE);
-        log.info("serving others_heard_ms={}", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
+        log.info("accepting requests others_heard_ms={}", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
         gateway.accept();
     }
 
@@ -608,12 +608,12 @@ public final class Server implements AutoCloseable {
         ListenerCertificate opened = open(ListenerCertificate.open(files.certificate(), files.key(), time));
         metrics.gauge(
                 "carrel_certificate_ends_seconds",
-                "when the certificate in use ends, since 1970",
+                "Expiry time of the TLS certificate in use, in seconds since 1970",
                 Map.of(),
                 () -> opened.ends().getEpochSecond());
         metrics.gauge(
                 "carrel_certificate_faults",
-                "1 while changed files can't be used or the end is near",
+                "1 while the TLS certificate is about to expire or its changed files cannot be used",
                 Map.of(),
                 () -> opened.problem().isPresent() ? 1 : 0);
         return Optional.of(opened);

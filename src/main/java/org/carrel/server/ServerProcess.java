@@ -71,7 +71,7 @@ public final class ServerProcess {
                 server.agent().takeNoMore();
                 server.awaitQuietFronts(drain);
                 int left = server.agent().stopAll(new End.Stopped("the end of this node"), FAREWELL);
-                if (left > 0) log.warn("sessions still run left={} waited_s={}", left, FAREWELL.toSeconds());
+                if (left > 0) log.warn("some sessions did not stop in time left={} waited_s={}", left, FAREWELL.toSeconds());
             }
         };
     }
@@ -162,14 +162,14 @@ public final class ServerProcess {
                     this::listeners,
                     successor -> asked.add(Optional.of(successor))));
         } catch (IOException | IllegalArgumentException without) {
-            log.warn("no control socket: this Carrel can't be upgraded while it runs cause=\"{}\"", without.toString());
+            log.warn("could not open the control socket, so `carrel upgrade` will not work cause=\"{}\"", without.toString());
             return Optional.empty();
         }
     }
 
     private List<Listening> listeners(boolean door) throws IOException {
         Server now = present;
-        if (now == null) throw new IOException("it isn't open yet");
+        if (now == null) throw new IOException("Carrel is still starting");
         List<Listening> all = new ArrayList<>(now.gateway().duplicates());
         if (door) all.addAll(now.doorListening());
         return all;
@@ -213,8 +213,8 @@ public final class ServerProcess {
 
     private void leave(Server server, Departure departure, Successor successor) throws InterruptedException {
         int left = departure.connections() + server.sessionStreams();
-        System.out.println("carrel: " + successor.pid() + " took over"
-                + (left == 0 ? "" : "; this process finishes " + left + " requests, then ends"));
+        System.out.println("carrel: process " + successor.pid() + " took over"
+                + (left == 0 ? "" : "; this process will exit after finishing " + left + " requests"));
         new RetiredGateway(departure, server::sessionStreams, RetiredGateway.Heir.of(successor))
                 .run(settings.upgradeDrain(), this::isToEnd);
         server.closeRest();
@@ -234,7 +234,7 @@ public final class ServerProcess {
                 return Server.open(settings, configuration, plugIns, launchers, clusterKey, listening);
             } catch (IOException failed) {
                 if (tries == BACK_TRIES) throw failed;
-                log.error("can't take the place back yet tries={} cause=\"{}\"", tries, failed.getMessage());
+                log.error("could not resume serving after a failed hot restart, will retry tries={} cause=\"{}\"", tries, failed.getMessage());
                 TimeUnit.SECONDS.sleep(1);
             }
         }
@@ -261,7 +261,7 @@ public final class ServerProcess {
             }
             left.closeRest();
         });
-        log.info("hot restart taken back connections={}", hotRestart.parcels().size());
+        log.info("hot restart rolled back connections={}", hotRestart.parcels().size());
         return server;
     }
 }

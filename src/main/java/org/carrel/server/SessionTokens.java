@@ -102,7 +102,7 @@ final class SessionTokens implements AutoCloseable {
                 } catch (RejectedExecutionException closed) {
                     return;
                 } catch (RuntimeException broken) {
-                    LOG.error("sessions not looked at for access tokens", broken);
+                    LOG.error("could not refresh the access tokens of sessions", broken);
                 }
                 Thread.sleep(PAUSE);
             }
@@ -165,7 +165,7 @@ final class SessionTokens implements AutoCloseable {
         } catch (InterruptedException _) {
             // closed
         } catch (IOException | RuntimeException failed) {
-            LOG.error("no access token for sessions user={}", user.user(), failed);
+            LOG.error("could not get an access token for a user's sessions user={}", user.user(), failed);
         } finally {
             underWay.remove(user.user());
         }

@@ -123,9 +123,9 @@ record SettingsMapping(Settings settings) {
             long free = Files.getFileStore(state).getUsableSpace();
             return free >= settings.limits().diskReserveBytes()
                     ? Optional.empty()
-                    : Optional.of("the disk of " + state + " has " + (free >> 20) + " MiB left");
+                    : Optional.of("the disk that holds " + state + " has only " + (free >> 20) + " MiB free");
         } catch (IOException gone) {
-            return Optional.of("can't look at " + state + ": " + gone.getMessage());
+            return Optional.of("could not check the free disk space of " + state + ": " + gone.getMessage());
         }
     }
 

@@ -23,12 +23,12 @@ public final class StartException extends Exception {
     private static String sentence(Exception cause) {
         return switch (cause) {
             case AccessDeniedException denied ->
-                denied.getFile() + " may not be read or written by " + System.getProperty("user.name");
-            case NoSuchFileException missing -> "there is no " + missing.getFile();
+                denied.getFile() + ": permission denied for user " + System.getProperty("user.name");
+            case NoSuchFileException missing -> "file or directory not found: " + missing.getFile();
             case FileSystemException file when file.getReason() != null -> file.getFile() + ": " + file.getReason();
             case IOException broken when broken.getMessage() != null -> broken.getMessage();
             case IOException broken -> broken.toString();
-            default -> cause + "; CARREL_LOG_LEVEL=debug shows where";
+            default -> cause + "; set CARREL_LOG_LEVEL=debug to see the stack trace";
         };
     }
 }

@@ -47,7 +47,7 @@ public final class StartupChecks {
         settings.providers().forEach(StartupChecks::service);
         settings.pamService()
                 .flatMap(ProcessLauncher::withoutPam)
-                .ifPresent(why -> log.warn("nobody can begin a session with an account because=\"{}\"", why));
+                .ifPresent(why -> log.warn("sessions cannot be started under Linux accounts because=\"{}\"", why));
     }
 
     /// No reason not to start: others can sign in, and sessions may run.
@@ -56,18 +56,16 @@ public final class StartupChecks {
             PamService.of(pam)
                     .absence()
                     .ifPresent(why -> log.warn(
-                            "nobody can sign in by a provider provider={} because=\"{}\"", provider.id(), why));
+                            "users cannot sign in through an identity provider provider={} because=\"{}\"", provider.id(), why));
     }
 
     /// Of Carrel with users of its administrator's own.
     public static void users(Path file) throws StartException {
         if (!Files.exists(file))
-            throw new StartException("there is no users file " + file + "; make one with: htpasswd -nB NAME >> " + file
-                    + " (docs/guide/security.md says more)");
-        if (!Files.isRegularFile(file)) throw new StartException("the users file " + file + " isn't a file");
+            throw new StartException("the users file " + file + " does not exist. Create an empty file with `install -m 640 /dev/null " + file + "`, start Carrel, and then add users with `carrel user add NAME`");
+        if (!Files.isRegularFile(file)) throw new StartException("the users file " + file + " is not a regular file");
         if (!Files.isReadable(file))
-            throw new StartException("the users file " + file + " can't be read by " + System.getProperty("user.name")
-                    + "; change its owner or its mode");
+            throw new StartException("the users file " + file + " is not readable by " + System.getProperty("user.name") + "; change the file's owner or permissions");
     }
 
     /// A disk that takes nothing just now is no reason to leave its running sessions without a way to them.
@@ -79,22 +77,17 @@ public final class StartupChecks {
             String why = WriteFault.reason(refused);
             if (WriteFault.isOfDisk(refused) && Files.exists(directory.resolve(LOCK)))
                 log.warn(
-                        "nothing can be written directory={} because=\"{}\" next=\"make room there: until then running"
-                                + " sessions are served, and no new ones start\"",
+                        "could not write to the state directory directory={} because=\"{}\" next=\"free some disk" + " space; until then, running sessions keep working but new sessions cannot start\"",
                         directory,
                         why);
             else
-                throw new StartException("nothing can be written in " + directory + " by "
-                        + System.getProperty("user.name") + " ("
-                        + refused.getClass().getSimpleName() + ": " + why
-                        + "); make room there or change its owner, or use another: " + words.anotherState());
+                throw new StartException("could not write to " + directory + " as user " + System.getProperty("user.name") + " (" + refused.getClass().getSimpleName() + ": " + why + "). Free some disk space, change the directory's owner, or choose another directory with " + words.anotherState());
         }
     }
 
     private static void nobodyElse(Path agent, Path state, Words words) throws IOException, StartException {
         if (isInUse(agent))
-            throw new StartException("another Carrel uses " + state + "; to put this program in its place without "
-                    + "cutting anybody off: carrel upgrade; or use another: " + words.anotherState());
+            throw new StartException("Carrel is already running with the state directory " + state + ". To restart it without disconnecting users, run `systemctl reload" + " carrel` if it runs as a service, or `carrel upgrade` otherwise." + " To run a second Carrel, choose another directory with " + words.anotherState());
     }
 
     /// @param agent directory of the agent's own files
@@ -112,9 +105,7 @@ public final class StartupChecks {
             probe.setReuseAddress(true);
             probe.bind(socketAddress(listen));
         } catch (SocketException refused) {
-            throw new StartException("can't listen on " + listen.host() + ":" + listen.port() + " ("
-                    + refused.getMessage() + "); who has it: ss -ltnp 'sport = :" + listen.port()
-                    + "'; use another: " + words.anotherAddress());
+            throw new StartException("could not listen on " + listen.host() + ":" + listen.port() + " (" + refused.getMessage() + "). Find the process that uses the port with `ss -ltnp 'sport = :" + listen.port() + "'`, or choose another port with " + words.anotherAddress());
         }
     }
 

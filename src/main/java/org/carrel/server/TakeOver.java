@@ -44,7 +44,7 @@ public final class TakeOver {
 
         @Option(
                 names = "--take-over",
-                description = "Take the place of the Carrel that runs with this state directory, as `upgrade` does.")
+                description = "Replace the Carrel process that uses this state directory, as `carrel upgrade` does.")
         private boolean takeOver;
 
         /// To be called before root is given up.
@@ -53,16 +53,16 @@ public final class TakeOver {
             Optional<Predecessor> there = Predecessor.ask(
                     controlSocket(settings), ProgramVersion.current().toString());
             if (there.isEmpty()) {
-                say("nobody runs with " + settings.stateDirectory() + "; starting");
+                say("no Carrel process is using " + settings.stateDirectory() + "; starting normally");
                 return OF_NOBODY;
             }
             boolean root = Privileges.isRoot();
             if (root != (there.get().uid() == 0))
                 throw new StartException(
                         root
-                                ? "the running Carrel was not started by root; use its user"
-                                : "the running Carrel was started by root; so must this one be");
-            say("asked " + there.get().pid() + " (version " + there.get().version() + ") for its place; preparing");
+                                ? "the running Carrel was not started as root; run this command as the user who started it"
+                                : "the running Carrel was started as root; run this command as root too");
+            say("preparing to replace process " + there.get().pid() + " (version " + there.get().version() + ")");
             return new TakeOver(there);
         }
 
@@ -109,14 +109,14 @@ public final class TakeOver {
     /// Everything is prepared: gets what the predecessor has. A predecessor that dies over it leaves its place free.
     void receive() throws IOException, StartException {
         if (predecessor.isEmpty()) return;
-        say("prepared; taking over");
+        say("ready; taking over the connections");
         try {
             busy = predecessor.get().receive(handedConnections);
         } catch (Predecessor.RefusedException refused) {
             drop();
-            throw new StartException(predecessor.get().pid() + " goes on itself: " + refused.getMessage());
+            throw new StartException("process " + predecessor.get().pid() + " refused to hand over and keeps running: " + refused.getMessage());
         } catch (EOFException died) {
-            say(predecessor.get().pid() + " is gone in the middle of it; starting");
+            say("process " + predecessor.get().pid() + " exited during the handover; starting normally");
         } catch (IOException broken) {
             drop();
             throw broken;
@@ -135,9 +135,9 @@ public final class TakeOver {
         before.took();
         server.accept();
         handedConnections.forEach(server.gateway()::adopt);
-        log.info("took over predecessor={} connections={} busy={}", before.pid(), handedConnections.size(), busy);
+        log.info("took over the connections of the previous process predecessor={} connections={} busy={}", before.pid(), handedConnections.size(), busy);
         say(ProcessHandle.current().pid() + " took over from " + before.pid()
-                + (busy == 0 ? "" : "; " + before.pid() + " finishes " + busy + " requests"));
+                + (busy == 0 ? "" : "; process " + before.pid() + " is finishing " + busy + " requests"));
         handedConnections.clear();
         before.inheritOutputs();
         RetiredSessions staying = new RetiredSessions(server.agent());

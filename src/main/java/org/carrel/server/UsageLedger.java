@@ -65,11 +65,11 @@ final class UsageLedger implements AutoCloseable {
                 new SessionPeriods(wanted.prices(), userDirectory::groupsOf),
                 began,
                 time);
-        metrics.gauge("carrel.ledger.waiting", "rows of the ledger not written yet", Map.of(), this::waiting);
-        metrics.counter("carrel.ledger.lost", "rows that no longer fitted in memory", Map.of(), books::lost);
+        metrics.gauge("carrel.ledger.waiting", "Usage ledger rows waiting to be written", Map.of(), this::waiting);
+        metrics.counter("carrel.ledger.lost", "Usage ledger rows dropped because the memory buffer was full", Map.of(), books::lost);
         metrics.gauge(
                 "carrel.ledger.faults",
-                "1 while the ledger, or its database, can't be written",
+                "1 while the usage ledger or its database cannot be written",
                 Map.of(),
                 () -> troubles().present().isEmpty() ? 0 : 1);
     }
@@ -90,8 +90,7 @@ final class UsageLedger implements AutoCloseable {
             return TextFile.read(file, PASSWORD_MOST).strip();
         } catch (IOException unreadable) {
             throw new IOException(
-                    "the password of the ledger's database can't be read (" + unreadable
-                            + "); ledger.password-file must be readable by the user that Carrel runs as",
+                    "could not read the password for the ledger database (" + unreadable + "); ledger.password-file must be readable by the user that Carrel runs as",
                     unreadable);
         }
     }
@@ -127,7 +126,7 @@ final class UsageLedger implements AutoCloseable {
 
     Troubles troubles() {
         return () -> Stream.concat(books.trouble().stream(), central.flatMap(CentralLedger::trouble).stream())
-                .map(what -> new Trouble("ledger", what, "sessions go on and their time is written later; mend it"))
+                .map(what -> new Trouble("ledger", what, "fix the cause; sessions keep running, and their usage is" + " recorded once the ledger can be written again"))
                 .toList();
     }
 

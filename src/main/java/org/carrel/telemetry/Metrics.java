@@ -67,7 +67,7 @@ public final class Metrics implements AutoCloseable {
     public Metrics(Views views) {
         this.views = views;
         sessions = MultiGauge.builder("carrel.sessions")
-                .description("sessions now")
+                .description("Current number of sessions")
                 .register(registry);
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
@@ -77,20 +77,20 @@ public final class Metrics implements AutoCloseable {
         collections.bindTo(registry);
         bindNode(
                 "carrel.node.committed.memory.bytes",
-                "memory promised to sessions",
+                "Memory reserved for sessions",
                 view -> sum(view, node -> node.committed().memoryBytes()));
         bindNode(
                 "carrel.node.capacity.memory.bytes",
-                "memory for sessions",
+                "Total memory available for sessions",
                 view -> sum(view, node -> node.capacity().total().memoryBytes()));
         bindNode(
                 "carrel.node.capacity.sessions",
-                "most sessions at once",
+                "Maximum number of concurrent sessions",
                 view -> sum(view, node -> node.capacity().sessions()));
-        bindNode("carrel.node.queued", "starts in line", view -> sum(view, node -> node.queued()));
-        bindNode("carrel.node.starting", "starts going on", view -> sum(view, node -> node.starting()));
+        bindNode("carrel.node.queued", "Sessions queued to start", view -> sum(view, node -> node.queued()));
+        bindNode("carrel.node.starting", "Sessions currently starting", view -> sum(view, node -> node.starting()));
         bindNode(
-                "carrel.node.draining", "1: takes no new sessions", view -> sum(view, node -> node.draining() ? 1 : 0));
+                "carrel.node.draining", "1 while this node is draining and accepts no new sessions", view -> sum(view, node -> node.draining() ? 1 : 0));
     }
 
     /// A number that may rise and fall.
@@ -125,7 +125,7 @@ public final class Metrics implements AutoCloseable {
 
     void started(AppId app, Duration took) {
         Timer.builder("carrel.session.start")
-                .description("from asking to ready")
+                .description("Time from the request until the session is ready")
                 .tag("app", app.value())
                 .serviceLevelObjectives(START_BUCKETS)
                 .register(registry)
@@ -134,7 +134,7 @@ public final class Metrics implements AutoCloseable {
 
     void startFailed(AppId app, End end) {
         Counter.builder("carrel.session.start.failures")
-                .description("starts that never were ready")
+                .description("Sessions that ended before they were ready")
                 .tag("app", app.value())
                 .tag("cause", word(end))
                 .register(registry)
@@ -143,7 +143,7 @@ public final class Metrics implements AutoCloseable {
 
     void ended(AppId app, End end) {
         Counter.builder("carrel.session.ends")
-                .description("ready sessions that ended")
+                .description("Sessions that ended after they were ready")
                 .tag("app", app.value())
                 .tag("reason", word(end))
                 .register(registry)
@@ -161,7 +161,7 @@ public final class Metrics implements AutoCloseable {
             case Begun.Impossible impossible -> "impossible";
         };
         Counter.builder("carrel.begin")
-                .description("answers to those who asked for a session")
+                .description("Requests to start a session, by outcome")
                 .tag("answer", word)
                 .register(registry)
                 .increment();

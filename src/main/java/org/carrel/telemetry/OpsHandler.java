@@ -36,12 +36,12 @@ public final class OpsHandler implements Handler {
     public Answer answer(Request request) {
         RequestHead head = request.head();
         if (!head.method().equals("GET") && !head.method().equals("HEAD"))
-            return Answer.text(405, "this page knows GET\n").with("Allow", "GET, HEAD");
+            return Answer.text(405, "method not allowed; use GET\n").with("Allow", "GET, HEAD");
         Answer.Whole answer = switch (head.path()) {
             case "/metrics" -> mayRead(request) ? readMetrics() : refuse(request);
             case "/health/live" -> Answer.json(200, Json.bytes(Map.of("live", true)));
             case "/health/ready" -> ready(mayRead(request));
-            default -> Answer.text(404, "no such page\n");
+            default -> Answer.text(404, "page not found\n");
         };
         return answer.with("Cache-Control", "no-store");
     }
@@ -65,13 +65,13 @@ public final class OpsHandler implements Handler {
         try {
             return check.obstacle().get();
         } catch (RuntimeException broken) {
-            return Optional.of("the check itself failed: " + broken);
+            return Optional.of("the health check could not be run: " + broken);
         }
     }
 
     private static Answer.Whole refuse(Request request) {
         int status = request.principal().isEmpty() ? 401 : 403;
-        Answer.Whole answer = Answer.text(status, "metrics need a token with the scope metrics, or this machine\n");
+        Answer.Whole answer = Answer.text(status, "to read metrics, use a token with the scope metrics or connect from this machine\n");
         return status == 401 ? answer.with("WWW-Authenticate", "Bearer realm=\"carrel\"") : answer;
     }
 
