@@ -2,7 +2,8 @@
 #   docker build -t carrel -f examples/docker/Dockerfile .
 # See docs/guide/docker.md.
 
-# The JDK is copied from the Temurin image into a Debian image, as described in adoptium.net/blog/2021/08/using-jlink-in-dockerfiles
+# The JDK is copied from the Temurin image into a Debian image, as described in
+# adoptium.net/blog/2021/08/using-jlink-in-dockerfiles
 ARG JDK=eclipse-temurin:25.0.3_9-jdk
 ARG DEBIAN=debian:bookworm-slim
 

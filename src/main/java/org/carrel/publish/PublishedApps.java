@@ -138,7 +138,7 @@ public final class PublishedApps implements Publishing {
 
     private void requireHeard() throws PublishRefusal {
         if (!parts.isHeard().getAsBoolean())
-            throw new PublishRefusal(409, "this server only runs sessions and does not accept" + " uploads; publish to a server that hosts the portal");
+            throw new PublishRefusal(409, "this server only runs sessions and does not accept uploads;" + " publish to a server that hosts the portal");
     }
 
     @Override

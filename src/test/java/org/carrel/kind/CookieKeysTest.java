@@ -34,7 +34,7 @@ class CookieKeysTest {
                 .hasSize(33);
         assertThat(keys.obstacle(
                         written("b", "rw-------", "\0" + "x".repeat(40)).toString()))
-                .hasValueSatisfying(why -> assertThat(why).contains("begins with a NUL"));
+                .hasValueSatisfying(why -> assertThat(why).contains("starts with a NUL"));
     }
 
     @Test
@@ -66,20 +66,20 @@ class CookieKeysTest {
         for (String rights : new String[] {"rw----r--", "rw--w----", "rw-----w-", "rw---x---"})
             assertThat(keys.obstacle(written(rights, rights, "x".repeat(36)).toString()))
                     .as(rights)
-                    .hasValueSatisfying(why -> assertThat(why).contains("open to others", "chmod 600"));
+                    .hasValueSatisfying(why -> assertThat(why).contains("accessible to other users", "chmod 600"));
     }
 
     @Test
     void what_can_be_no_key_is_refused_with_the_next_step() throws Exception {
         assertThat(keys.obstacle(directory.resolve("none").toString()))
-                .hasValueSatisfying(why -> assertThat(why).contains("there is no", "copy it to all"));
+                .hasValueSatisfying(why -> assertThat(why).contains("does not exist", "copy the file to all"));
         assertThat(keys.obstacle(written("short", "rw-------", "x".repeat(31)).toString()))
                 .hasValueSatisfying(why -> assertThat(why).contains("32 to 4096 bytes"));
         assertThat(keys.obstacle(written("long", "rw-------", "x".repeat(4097)).toString()))
                 .hasValueSatisfying(why -> assertThat(why).contains("not 4097"));
         assertThat(keys.obstacle(directory.toString()))
-                .hasValueSatisfying(why -> assertThat(why).contains("no plain file"));
+                .hasValueSatisfying(why -> assertThat(why).contains("not a regular file"));
         Path link = Files.createSymbolicLink(directory.resolve("link"), written("real", "rw-------", "x".repeat(36)));
-        assertThatThrownBy(() -> keys.key(link.toString())).hasMessageContaining("no plain file");
+        assertThatThrownBy(() -> keys.key(link.toString())).hasMessageContaining("not a regular file");
     }
 }

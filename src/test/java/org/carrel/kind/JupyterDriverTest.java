@@ -42,7 +42,7 @@ class JupyterDriverTest extends KindContract {
         assertThat(begins(driver, List.of("jupyter-notebook"))).isEqualTo(notebook);
         assertThat(begins(driver, List.of("/opt/course/bin/jupyter-lab"))).isEqualTo("/opt/course/bin/jupyter-lab");
         assertThat(driver.obstacle(app(driver, Optional.empty(), List.of("jupyter-labb"))))
-                .hasValueSatisfying(text -> assertThat(text).contains("there is no program jupyter-labb"));
+                .hasValueSatisfying(text -> assertThat(text).contains("the program jupyter-labb was not found"));
     }
 
     @ParameterizedTest

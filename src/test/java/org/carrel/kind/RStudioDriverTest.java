@@ -100,16 +100,16 @@ class RStudioDriverTest extends KindContract {
     @Test
     void without_the_key_nobody_is_signed_on() {
         SignOn ann = new SignOn("ann", Optional.of(temporary + "/none"));
-        assertThatThrownBy(() -> driver().proof(served(ann, SECRET), NOW)).hasMessageContaining("there is no");
+        assertThatThrownBy(() -> driver().proof(served(ann, SECRET), NOW)).hasMessageContaining("does not exist");
         assertThat(driver().obstacle(attached(temporary + "/none", Map.of("*", "*"))))
-                .hasValueSatisfying(why -> assertThat(why).contains("copy it to all"));
+                .hasValueSatisfying(why -> assertThat(why).contains("copy the file to all"));
     }
 
     @Test
     void who_has_which_account_is_said_by_the_settings_alone() throws IOException {
         App named = attached(key(), Map.of("ada", "lovelace"));
         assertThat(driver().signOn(named, ADA)).contains(new SignOn("lovelace", Optional.of(key())));
-        assertThatThrownBy(() -> driver().signOn(named, new UserId("eve"))).hasMessageContaining("no account");
+        assertThatThrownBy(() -> driver().signOn(named, new UserId("eve"))).hasMessageContaining("no system account");
         App own = attached(key(), Map.of("*", "*", "ada", "lovelace"));
         assertThat(driver().signOn(own, new UserId("eve")).orElseThrow().account())
                 .isEqualTo("eve");
@@ -141,7 +141,7 @@ class RStudioDriverTest extends KindContract {
     @Test
     void one_of_its_own_is_not_begun_with_a_uid_that_is_no_account() {
         assertThat(new RStudioDriver(keys, true).obstacle(app()))
-                .hasValueSatisfying(why -> assertThat(why).contains("rserver:", "accounts:"));
+                .hasValueSatisfying(why -> assertThat(why).contains("set rserver, secure-cookie-key and accounts"));
         assertThat(new RStudioDriver(new InstalledPrograms(List.of()), keys, false)
                         .obstacle(app(driver(), Optional.empty(), List.of("/no/such/rserver"))))
                 .hasValueSatisfying(why -> assertThat(why).contains("install RStudio Server"));

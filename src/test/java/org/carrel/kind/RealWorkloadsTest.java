@@ -233,7 +233,7 @@ class RealWorkloadsTest {
     @Needs(Needs.Thing.JUPYTER)
     void a_jupyter_without_sockets_ends_at_once_and_says_why() throws Exception {
         assertThatThrownBy(() -> start(new JupyterDriver(), lab("jupyter_core.application", "JupyterApp")))
-                .hasMessageContaining("needs jupyter-server 1.9");
+                .hasMessageContaining("install jupyter-server 1.9");
     }
 
     private App lab(String module, String server) throws IOException {

@@ -70,6 +70,6 @@ class RserveDriverTest extends KindContract {
                 .hasValueSatisfying(text -> assertThat(text).contains("per-node: 1"));
         assertThat(driver().obstacle(app(driver(), Optional.of("/no/such"), List.of())
                         .as(EACH)))
-                .contains("there is no directory /no/such");
+                .contains("directory not found: /no/such");
     }
 }

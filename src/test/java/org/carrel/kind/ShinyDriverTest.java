@@ -116,6 +116,6 @@ class ShinyDriverTest extends KindContract {
     @Test
     void a_directory_that_is_not_there_is_named() {
         assertThat(driver().obstacle(app(driver(), Optional.of("/nowhere"), List.of())))
-                .contains("there is no directory /nowhere");
+                .contains("directory not found: /nowhere");
     }
 }

@@ -70,7 +70,7 @@ class ShinyLinkTest {
                     .isEqualTo(IntStream.rangeClosed(1, 1000)
                             .mapToObj(Integer::toString)
                             .toList());
-            assertThat(app.logText()).contains("is back after").doesNotContain("SESSION ENDED");
+            assertThat(app.logText()).contains("reconnected after").doesNotContain("SESSION ENDED");
         }
     }
 
@@ -137,14 +137,14 @@ class ShinyLinkTest {
                 LinkedPage page = app.page();
                 LinkedPage other = app.page()) {
             UnixWebSocket own = page.connection;
-            assertThat(page.resume(app.dial(), "0".repeat(32))).startsWith("h 1 refused a wrong key");
-            assertThat(page.resume(app.dial(), other.key)).startsWith("h 1 refused a wrong key");
-            assertThat(page.resume(app.dial(), page.key.substring(1))).startsWith("h 1 refused a wrong key");
+            assertThat(page.resume(app.dial(), "0".repeat(32))).startsWith("h 1 refused wrong key");
+            assertThat(page.resume(app.dial(), other.key)).startsWith("h 1 refused wrong key");
+            assertThat(page.resume(app.dial(), page.key.substring(1))).startsWith("h 1 refused wrong key");
             page.connection = own;
             page.input("say", "\"still here\"");
             page.until("still here");
             assertThat(app.logText())
-                    .contains("a connection was refused: a wrong key for the page " + page.id)
+                    .contains("a connection was refused: wrong key for the page " + page.id)
                     .doesNotContain(page.key)
                     .doesNotContain(other.key);
         }
@@ -222,11 +222,11 @@ class ShinyLinkTest {
             watcher.input("memory", "1");
             int before = number(watcher.until("\"memory\""));
             page.vanish();
-            app.awaitLog("page " + page.id + " ended: the page did not come back within 2 s");
+            app.awaitLog("page " + page.id + " ended: the page did not reconnect within 2 s");
             app.awaitLog("SESSION ENDED 2");
             watcher.input("memory", "2");
             assertThat(number(watcher.until("\"memory\""))).isLessThan(before + 10);
-            assertThat(page.resume(app.dial())).isEqualTo("h 1 gone there is no such page any more");
+            assertThat(page.resume(app.dial())).isEqualTo("h 1 gone the page has expired");
         }
     }
 
@@ -240,7 +240,7 @@ class ShinyLinkTest {
             page.vanish();
             Await.until("the page is missed", () -> hasTimer(other));
             other.input("now", "1");
-            app.awaitLog("ended: more than 100000 bytes waited for a page that was away");
+            app.awaitLog("ended: more than 100000 bytes were queued while the page was disconnected");
             app.awaitLog("SESSION ENDED 1");
             assertThat(page.resume(app.dial())).startsWith("h 1 gone");
         }
@@ -251,7 +251,7 @@ class ShinyLinkTest {
         try (LinkedApp app = app("CARREL_LINK_KEEP", "100000");
                 LinkedPage page = app.page()) {
             page.input("fat", "2000");
-            assertThat(page.last()).contains("to a page that acknowledges nothing");
+            assertThat(page.last()).contains("the page did not acknowledge them");
             app.awaitLog("SESSION ENDED 1");
         }
     }
@@ -293,7 +293,7 @@ class ShinyLinkTest {
             connection.send("h 1 new");
             connection.receive();
             connection.close();
-            app.awaitLog("the page left before it began");
+            app.awaitLog("the page disconnected before it sent its first message");
         }
     }
 
@@ -466,8 +466,8 @@ class ShinyLinkTest {
             while (!text.contains("\"said\":\"plain\"")) text = plain.receive().text();
             assertThat(app.logText())
                     .containsOnlyOnce(
-                            "pages of this app will not survive a cut of their connection: its handlerManager's"
-                                    + " addWSHandler takes something else (shiny ");
+                            "pages of this app cannot reconnect after a lost connection: shiny's handlerManager$"
+                                    + "addWSHandler has unexpected arguments (shiny ");
         }
     }
 

@@ -166,7 +166,7 @@ public abstract class LauncherContract {
         launcher.replaceFile(spec.id(), "note", "new text\n");
         assertThatThrownBy(() -> launcher.replaceFile(spec.id(), "other", "text"))
                 .isInstanceOf(IOException.class);
-        assertThatThrownBy(() -> launcher.replaceFile(spec.id(), "log", "text")).hasMessageContaining("launcher's own");
+        assertThatThrownBy(() -> launcher.replaceFile(spec.id(), "log", "text")).hasMessageContaining("reserved for Carrel");
         awaitEnd(handle);
         String[] lines = log(spec).split("\n");
         assertThat(lines).containsExactly("here", "new text", "400-" + lines[3], lines[3]);
@@ -200,7 +200,7 @@ public abstract class LauncherContract {
         launch(spec);
         assertThatThrownBy(() -> launcher.launch(spec))
                 .isInstanceOf(LaunchException.class)
-                .hasMessageContaining("before");
+                .hasMessageContaining("was already started");
     }
 
     @Test
@@ -230,7 +230,7 @@ public abstract class LauncherContract {
     void what_runs_is_not_forgotten() throws Exception {
         LaunchSpec spec = shell("sleep 60");
         launch(spec);
-        assertThatThrownBy(() -> launcher.forget(spec.id())).hasMessageContaining("still runs");
+        assertThatThrownBy(() -> launcher.forget(spec.id())).hasMessageContaining("is still running");
     }
 
     @Test

@@ -47,7 +47,7 @@ class BundleArchiveTest {
         assertThat(refusal(new TarGz().header("key", TarConstants.LF_LINK, 0, "other")))
                 .contains("is a link");
         assertThat(refusal(new TarGz().header("pipe", TarConstants.LF_FIFO, 0, "")))
-                .contains("neither a plain file");
+                .contains("not a regular file");
     }
 
     @Test
@@ -55,7 +55,7 @@ class BundleArchiveTest {
         Path into = Files.createDirectory(directory.resolve("into"));
         for (String name : List.of("../out", "a/../../out", directory + "/out")) {
             Path archive = written(new TarGz().file(name, "x"));
-            assertThatThrownBy(() -> BundleArchive.unpack(archive, into, MOST)).hasMessageContaining("lies outside");
+            assertThatThrownBy(() -> BundleArchive.unpack(archive, into, MOST)).hasMessageContaining("is outside");
         }
         assertThat(directory.resolve("out")).doesNotExist();
     }
@@ -63,14 +63,14 @@ class BundleArchiveTest {
     @Test
     void twenty_gigabytes_are_refused_by_their_header() throws Exception {
         assertThat(refusal(new TarGz().header("big", TarConstants.LF_NORMAL, 20L << 30, "")))
-                .contains("more than 2048 MiB", "publishing.size");
+                .contains("larger than 2048 MiB", "publishing.size");
     }
 
     @Test
     void small_files_count_together() throws Exception {
         Path archive = written(new TarGz().file("a", "123").file("b", "456"));
         assertThat(BundleArchive.check(archive, 6).bytes()).isEqualTo(6);
-        assertThatThrownBy(() -> BundleArchive.check(archive, 5)).hasMessageContaining("more than");
+        assertThatThrownBy(() -> BundleArchive.check(archive, 5)).hasMessageContaining("larger than");
     }
 
     @Test
@@ -86,7 +86,7 @@ class BundleArchiveTest {
                 .header("././@LongLink", TarConstants.LF_GNUTYPE_LONGNAME, 1 << 20, "")
                 .zeros(1 << 20)
                 .file("a", "");
-        assertThat(refusal(archive)).contains("no whole tar.gz");
+        assertThat(refusal(archive)).contains("not a complete tar.gz");
     }
 
     @Test
@@ -94,7 +94,7 @@ class BundleArchiveTest {
         byte[] whole = new TarGz().file("a", UUID.randomUUID().toString()).bytes();
         for (byte[] bytes : List.of(Arrays.copyOf(whole, whole.length / 2), new byte[] {'P', 'K', 3, 4}, new byte[0])) {
             Path archive = Files.write(directory.resolve("archive"), bytes);
-            assertThatThrownBy(() -> BundleArchive.check(archive, MOST)).hasMessageContaining("no whole tar.gz");
+            assertThatThrownBy(() -> BundleArchive.check(archive, MOST)).hasMessageContaining("not a complete tar.gz");
         }
     }
 

@@ -63,7 +63,7 @@ class ConnectFaceTest {
         assertRefused(asked.by(ADA, Proof.COOKIE), 401, "a key is needed");
         assertRefused(asked.with("Authorization", "Key old"), 401, "unknown, revoked or expired");
         assertRefused(asked.by(user("ada", "publishers", Scope.USE), Proof.TOKEN), 403, "isn't for publishing");
-        assertRefused(asked.by(user("ada", "left", Scope.PUBLISH), Proof.TOKEN), 403, "may not publish");
+        assertRefused(asked.by(user("ada", "left", Scope.PUBLISH), Proof.TOKEN), 403, "does not have permission to publish");
         assertThat(json(answer(request("GET /server_settings", "")))
                         .get("version")
                         .asText())
@@ -86,7 +86,7 @@ class ConnectFaceTest {
         assertThat(ok(BEN, byName, "").findValuesAsText("guid")).containsExactly(bens);
         ok(BEN, "DELETE /v1/content/" + bens, "");
         assertRefused(request(byName, "").by(BEN, Proof.TOKEN), 409, "name it once by its id, " + guid);
-        assertRefused(request("POST /v1/content", "{\"name\":\"tides\"}").by(ADA, Proof.TOKEN), 409, "of this name");
+        assertRefused(request("POST /v1/content", "{\"name\":\"tides\"}").by(ADA, Proof.TOKEN), 409, "with this name");
     }
 
     @Test
@@ -118,7 +118,7 @@ class ConnectFaceTest {
         deployed("{\"bundle_id\":\"" + bundle + "\"}");
         assertThat(answer(live.by(ADA, Proof.TOKEN)).status()).isEqualTo(200);
         assertThat(ok(ADA, "GET " + content, "").get("app_mode").asText()).isEqualTo("shiny");
-        assertRefused(live.by(BEN, Proof.TOKEN), 404, "no such app");
+        assertRefused(live.by(BEN, Proof.TOKEN), 404, "the app does not exist");
         assertThat(answer(live).headers()).contains(new Header("Location", "/app/tides?year=2026"));
         assertThat(answer(TestRequest.get(preview).as("ada")).headers())
                 .contains(new Header("Location", "/app/tides/version-1"));
@@ -175,7 +175,7 @@ class ConnectFaceTest {
         assertRefused(
                 request("PATCH " + content, "{\"access_type\":\"all\"}").by(ADA, Proof.TOKEN), 400, "need a sign-in");
         ok(ADA, "DELETE " + content, "");
-        assertRefused(request("GET " + content, "").by(ADA, Proof.TOKEN), 404, "no such app");
+        assertRefused(request("GET " + content, "").by(ADA, Proof.TOKEN), 404, "the app does not exist");
     }
 
     @Test

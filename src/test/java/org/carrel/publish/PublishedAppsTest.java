@@ -85,8 +85,8 @@ class PublishedAppsTest {
                 .containsExactly(
                         "Building version 1 of Tides on n3.",
                         "installing with []",
-                        "Starting it once, to see that it answers.",
-                        "Copying it to the other machines.",
+                        "Starting the app once to check that it responds.",
+                        "Copying the new version to the other servers.",
                         "Version 1 is live.");
         assertThat(lab.n(1).code(key("ada"))).isEqualTo("one");
         assertThat(lab.n(3).agent.current().sessions().values())
@@ -101,8 +101,8 @@ class PublishedAppsTest {
         Task failed = publish("stop('no data')", true);
 
         assertThat(failed.deployment().outcome().error())
-                .isEqualTo("the app doesn't start: Error in eval() : stop('no data')");
-        assertThat(failed.lines()).contains("Execution halted").endsWith("Version 1 stays live.");
+                .isEqualTo("the app failed to start: Error in eval() : stop('no data')");
+        assertThat(failed.lines()).contains("Execution halted").endsWith("Version 1 is still live.");
         assertThat(lab.n(2).code(key("ada"))).isEqualTo("one");
     }
 
@@ -115,7 +115,7 @@ class PublishedAppsTest {
         assertThat(lab.n(2).catalog.find(key("ada", "version-2")).orElseThrow().obstacle())
                 .get()
                 .asString()
-                .contains("only its owners");
+                .contains("only the app's owners");
 
         lab.gate = new CountDownLatch(1);
         assertThat(at(2).deploy(BEN, "tides", version(2), true).succeeded()).isTrue();
@@ -132,7 +132,7 @@ class PublishedAppsTest {
         at(2).deploy(BEN, "tides", version(1), true);
         lab.gate.countDown();
 
-        assertThat(end(3, slow).lines()).endsWith("Version 2 is ready for a preview. Version 1 stays live.");
+        assertThat(end(3, slow).lines()).endsWith("Version 2 is ready to preview. Version 1 is still live.");
     }
 
     @Test
@@ -161,7 +161,7 @@ class PublishedAppsTest {
                         .deployment()
                         .runs())
                 .isTrue();
-        assertThat(end(2, begun).deployment().outcome().error()).startsWith("the machine n1 fell silent");
+        assertThat(end(2, begun).deployment().outcome().error()).startsWith("the server n1 stopped responding");
 
         lab.gate.countDown();
         assertThat(end(1, begun).deployment().succeeded()).isTrue();
@@ -222,7 +222,7 @@ class PublishedAppsTest {
 
         lab.machines.forEach(it -> it.objection = lab.n(1).objection);
         assertThat(publish("two", true).deployment().outcome().error())
-                .isEqualTo("no machine can build it: on n1 there is R 4.2 only");
+                .isEqualTo("no server can build the app: on n1, there is R 4.2 only");
     }
 
     @Test
@@ -246,7 +246,7 @@ class PublishedAppsTest {
         assertThat(audience().isManagedBy(asker("eli", "ben").who()))
                 .as("a group of his name")
                 .isFalse();
-        assertThatThrownBy(() -> at(1).find(CLEO.who(), "tides")).hasMessageContaining("no such app");
+        assertThatThrownBy(() -> at(1).find(CLEO.who(), "tides")).hasMessageContaining("the app does not exist");
 
         at(1).permit(
                         BEN,
@@ -260,8 +260,8 @@ class PublishedAppsTest {
     void only_publishers_publish_and_administrators_put_nothing_into_others_apps() throws Exception {
         assertThatThrownBy(() -> at(1).create(ADA, "mine", "")).hasMessageContaining("add you to the group publishers");
         assertThatThrownBy(() -> at(1).upload(asker("ben"), "tides", bundle("x")))
-                .hasMessageContaining("may not publish");
-        assertThatThrownBy(() -> at(1).upload(ADMIN, "tides", bundle("x"))).hasMessageContaining("only its owners");
+                .hasMessageContaining("does not have permission to publish");
+        assertThatThrownBy(() -> at(1).upload(ADMIN, "tides", bundle("x"))).hasMessageContaining("only the app's owners");
         assertThatThrownBy(() -> at(1).trust(BEN, "tides", true)).hasMessageContaining("only an administrator");
     }
 
@@ -294,7 +294,7 @@ class PublishedAppsTest {
 
         assertThat(addresses)
                 .containsExactly("q3-umsaetze", "old", "x".repeat(40), "tides-2", "hello-2", "app", "app-2");
-        assertThatThrownBy(() -> at(3).create(CLEO, "_old", "")).hasMessageContaining("you have an app of this name");
+        assertThatThrownBy(() -> at(3).create(CLEO, "_old", "")).hasMessageContaining("you already have an app with this name");
         assertThat(at(3).rename(CLEO, "app", "", "Sea level").app().value()).isEqualTo("sea-level");
     }
 
@@ -330,7 +330,7 @@ class PublishedAppsTest {
         assertThatThrownBy(() -> at(1).upload(BEN, "tides", new ByteArrayInputStream(bare)))
                 .hasMessageContaining("no manifest.json");
         assertThatThrownBy(() -> at(1).upload(BEN, "tides", new ByteArrayInputStream(new byte[5 << 20])))
-                .hasMessageContaining("more than 4 MiB");
+                .hasMessageContaining("larger than 4 MiB");
         assertThat(directory.resolve("n1/archives")).isEmptyDirectory();
     }
 

@@ -9,7 +9,7 @@ class TrialStartTest {
     @Test
     void a_byte_order_mark_is_named_with_its_file() {
         assertThat(TrialStart.cause(unparsed("\uFEFF")).orElseThrow())
-                .startsWith("app.R begins with a byte order mark");
+                .startsWith("app.R starts with a byte order mark");
     }
 
     @Test

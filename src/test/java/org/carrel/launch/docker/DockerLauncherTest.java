@@ -136,14 +136,14 @@ class DockerLauncherTest extends LauncherContract {
         LaunchSpec posing = in(new Container(Dockerd.TINY), shell("sleep 100"), Map.of("org.carrel.session", "x"));
         assertThatThrownBy(() -> launch(posing))
                 .isInstanceOf(LaunchException.class)
-                .hasMessageContaining("a label in our own name");
+                .hasMessageContaining("the prefix that is reserved for Carrel");
     }
 
     @Test
     void a_program_that_is_not_there_is_said_so() throws Exception {
         LaunchSpec spec = spec(ADA, "no-such-program");
         assertThat(awaitEnd(launch(spec))).isEqualTo(new Life.Exited(127));
-        assertThat(log(spec)).startsWith("there is no program no-such-program in the image");
+        assertThat(log(spec)).startsWith("the program no-such-program was not found in the image");
     }
 
     @Test
@@ -191,7 +191,7 @@ class DockerLauncherTest extends LauncherContract {
                 Launcher stranger = new DockerLauncher(rights, Optional.empty());
                 assertThatThrownBy(() -> stranger.prepare(app(container), percent -> {}))
                         .isInstanceOf(LaunchException.class)
-                        .hasMessageContaining("can't be had")
+                        .hasMessageContaining("could not pull the image")
                         .hasMessageContaining("auth");
                 Launcher reader = new DockerLauncher(rights, Optional.of(another.login()));
                 List<Integer> percents = new ArrayList<>();
@@ -207,7 +207,7 @@ class DockerLauncherTest extends LauncherContract {
                 assertThat(reader.obstacle(app(container))).isEmpty();
 
                 another.close();
-                assertThat(reader.obstacle(app(container)).orElseThrow()).contains("no engine answers");
+                assertThat(reader.obstacle(app(container)).orElseThrow()).contains("the container engine is unreachable");
                 assertThat(reader.look(new Handle("docker", 1, Map.of("session", newId().value()))))
                         .as("nobody knows that it has ended")
                         .isEqualTo(new Life.Alive());

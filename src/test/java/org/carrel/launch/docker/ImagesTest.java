@@ -26,7 +26,7 @@ class ImagesTest {
         Images images = new Images(engine.asked(), Optional.of(login));
         assertThatThrownBy(() -> images.prepare(new Container("tiny:1"), percent -> {}))
                 .isInstanceOf(LaunchException.class)
-                .hasMessageContainingAll(login.toString(), "node.docker.login must name a file");
+                .hasMessageContainingAll(login.toString(), "set node.docker.login to a file");
     }
 
     /// Sessions that wait for users with another one would be ended as out of date.

@@ -87,7 +87,7 @@ class RegistryLoginsTest {
             Images images = new Images(engine.asked(), Optional.of(directory.resolve("config.json")));
             assertThatThrownBy(() -> images.prepare(new Container("r.example/x"), percent -> {}))
                     .isInstanceOf(LaunchException.class)
-                    .hasMessageContaining("no login for r.example");
+                    .hasMessageContaining("could not get the credentials for the registry r.example");
         }
     }
 }

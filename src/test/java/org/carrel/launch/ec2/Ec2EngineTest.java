@@ -179,8 +179,8 @@ class Ec2EngineTest {
         assertThat(said.getFirst()).isEqualTo("[]");
         assertThat(ec2.calls()).containsExactly("AssumeRole", "DescribeInstances");
         assertThat(said.get(1)).contains("'nobody'");
-        assertThat(said.get(2)).contains("signs in a person (sso)");
-        assertThat(said.get(3)).contains("give this machine a role");
+        assertThat(said.get(2)).contains("uses single sign-on (sso)");
+        assertThat(said.get(3)).contains("attach an IAM role to this machine");
     }
 
     @Test

@@ -181,10 +181,10 @@ class PamSessionTest {
     void who_is_refused_hears_why() throws Exception {
         service("session required pam_deny.so\n");
         assertThat(ProcessLauncher.account(directories, ADA))
-                .contains("but no session can begin: PAM refuses " + ACCOUNT + " a session: ", SERVICE.toString());
+                .contains("but sessions cannot start: PAM refuses to open a session for " + ACCOUNT + ": ", SERVICE.toString());
         assertThatThrownBy(() -> run(LauncherContract.newId(), "sleep 60"))
                 .isInstanceOf(LaunchException.class)
-                .hasMessageStartingWith("PAM refuses " + ACCOUNT + " a session: ");
+                .hasMessageStartingWith("PAM refuses to open a session for " + ACCOUNT + ": ");
         account.change("usermod", "--expiredate", "2001-01-01");
         assertThatThrownBy(() -> run(LauncherContract.newId(), "sleep 60"))
                 .hasMessageContaining("Your account has expired");
@@ -194,6 +194,6 @@ class PamSessionTest {
         assertThatThrownBy(() -> run(LauncherContract.newId(), "sleep 60")).hasMessageContaining("pam_mkhomedir");
         Files.delete(SERVICE);
         assertThatThrownBy(() -> run(LauncherContract.newId(), "sleep 60"))
-                .hasMessageContaining("there is no " + SERVICE);
+                .hasMessageContaining(SERVICE + ", which does not exist");
     }
 }

@@ -153,7 +153,7 @@ class PersonInSessionTest {
             long start = Proc.stat(beside.pid()).orElseThrow().start();
             Identity forged = new Identity(id, beside.pid(), start, session.boot(), session.uid());
             assertThat(catchThrowable(() -> launcher.signal(forged.handle(), Signal.KILL)))
-                    .hasMessageContaining("is none that this session runs with");
+                    .hasMessageContaining("does not belong to this session");
             assertThat(beside.isAlive()).isTrue();
         } finally {
             beside.destroyForcibly();

@@ -152,7 +152,7 @@ abstract class ProcessContract extends LauncherContract {
         }
         assertThat(kept).exists();
         assertThatThrownBy(() -> forks.sweep(handle, "../conn"))
-                .satisfies(refused -> assertThat(refused.getMessage()).contains("no name of directories"));
+                .satisfies(refused -> assertThat(refused.getMessage()).contains("invalid name pattern"));
     }
 
     @Test
@@ -396,7 +396,7 @@ abstract class ProcessContract extends LauncherContract {
     void a_program_that_is_not_there_is_said_so() {
         assertThatThrownBy(() -> launch(spec(ADA, "no-such-program")))
                 .isInstanceOf(LaunchException.class)
-                .hasMessageContaining("there is no program no-such-program");
+                .hasMessageContaining("the program no-such-program was not found");
     }
 
     @Test

@@ -134,7 +134,7 @@ class ReplicasTest {
         n2.replicas().orElseThrow().restore(ADA);
         assertThat(there.resolve("note")).hasContent("dear");
         assertThat(there.resolve("of before")).doesNotExist();
-        assertThatThrownBy(() -> n2.replicas().orElseThrow().restore(ADA)).hasMessageContaining("no copy");
+        assertThatThrownBy(() -> n2.replicas().orElseThrow().restore(ADA)).hasMessageContaining("no replica");
         n2.replicas().orElseThrow().discard(ADA);
         assertThat(replica).doesNotExist();
         assertThat(there.resolve("note")).hasContent("dear");
@@ -174,7 +174,7 @@ class ReplicasTest {
                         .orElseThrow()
                         .receive(ADA, FAST, InputStream.nullInputStream(), OutputStream.nullOutputStream()))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("were not copied");
+                .hasMessageContaining("could not copy the home directory");
         assertThat(replica.resolve("files/note")).hasContent("first");
         assertThat(Files.exists(replica, LinkOption.NOFOLLOW_LINKS)).isTrue();
     }

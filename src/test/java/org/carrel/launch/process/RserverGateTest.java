@@ -109,7 +109,7 @@ class RserverGateTest {
             Files.delete(server);
             Files.createLink(server, other);
             Files.setAttribute(other, "unix:uid", 79_998);
-            assertThat(ask("hello")).startsWith("HTTP/1.1 503 ").contains("isn't root's");
+            assertThat(ask("hello")).startsWith("HTTP/1.1 503 ").contains("not owned by root");
         }
     }
 

@@ -113,14 +113,14 @@ class SessionAccountsTest {
     @Test
     void nobody_is_the_system_and_a_missing_account_is_named() throws Exception {
         assertThatThrownBy(() -> with(Map.of("ada", "daemon")).of(ADA))
-                .hasMessageContaining("the account daemon of this machine has the uid 1, which is no person's");
+                .hasMessageContaining("the account daemon has uid 1, which is outside the range for regular users");
         assertThatThrownBy(() -> with(Map.of("*", "*")).of(new UserId("daemon")))
-                .hasMessageContaining("no person's");
+                .hasMessageContaining("outside the range for regular users");
         assertThatThrownBy(() -> with(Map.of("ada", "nobody-here")).of(ADA))
-                .hasMessageContaining("this machine has no account nobody-here");
+                .hasMessageContainingAll("the system account nobody-here", "does not exist on this node");
         assertThat(SessionAccounts.obstacles(new AccountRule(Map.of("ada", "nobody-here", "ben", ACCOUNT, "*", "*"))))
                 .singleElement()
                 .asString()
-                .contains("no account nobody-here");
+                .contains("the system account nobody-here", "does not exist");
     }
 }

@@ -225,7 +225,7 @@ class StarterLauncherTest extends ProcessContract {
             assertThat(sayOnTheWire(claim))
                     .isInstanceOfSatisfying(
                             StarterWords.Told.Failed.class,
-                            failed -> assertThat(failed.sentence()).contains("more than"));
+                            failed -> assertThat(failed.sentence()).contains("larger than"));
         }
         assertThat(say(StarterWire.asking(new StarterWords.Ask.Scan()))).isInstanceOf(StarterWords.Told.Found.class);
     }

@@ -67,15 +67,15 @@ class BundleReadingTest {
 
     @Test
     void what_makes_no_sense_is_refused() throws Exception {
-        assertThatThrownBy(() -> lock("[")).hasMessageContaining("no JSON");
+        assertThatThrownBy(() -> lock("[")).hasMessageContaining("not a valid JSON");
         assertThatThrownBy(() -> lock("{'metadata': {'appmode': 'nodejs'}}"))
-                .hasMessageContaining("these do: shiny, api");
+                .hasMessageContaining("the supported appmodes are: shiny, api");
         assertThatThrownBy(() -> lock(SHINY + ", 'packages': {'../a': {'description': {'Version': '1'}}}}"))
-                .hasMessageContaining("no valid name");
+                .hasMessageContaining("invalid name");
         Files.writeString(top.resolve("beside.html"), "");
         BundleFiles files = new BundleFiles(Files.createDirectory(top.resolve("app")));
         assertThatThrownBy(() -> files.entry(PublishedKind.PAGES, "../beside.html"))
-                .hasMessageContaining("isn't in the bundle");
+                .hasMessageContaining("the bundle does not contain");
     }
 
     @ParameterizedTest

@@ -62,8 +62,8 @@ class RPackagesTest implements RSupply {
         provide(one("a 1", CRAN), one("b 1", CRAN));
         assertThat(log.all())
                 .contains(
-                        "a 1 isn't in the repository: taking its 2.",
-                        "b 1 isn't in the repository: taking the machine's 1.5.");
+                        "a 1 is not in the repository. Using the repository's version 2 instead.",
+                        "b 1 is not in the repository. Using the server's version 1.5 instead.");
     }
 
     @Test
@@ -72,7 +72,7 @@ class RPackagesTest implements RSupply {
         assertThatThrownBy(() -> provide(one("a 1", new RPackage.Elsewhere("local"))))
                 .hasMessageContaining("(local)");
         assertThatThrownBy(() -> provide(one("a 1", CRAN, "Imports", "b"), one("b 1", CRAN, "Depends", "a")))
-                .hasMessageContaining("need each other without end: a, b");
+                .hasMessageContaining("circular or too deeply nested dependencies: a, b");
     }
 
     private static RPackage one(String named, RPackage.From from, String... field) {
