@@ -54,12 +54,12 @@ final class Adoption {
             if (known.contains(id)) return;
             orphans.put(id, handle);
             log.warn(
-                    "orphan found, left alone: session={} handle={} next=\"look at it, then stop it by hand\"",
+                    "orphaned workload found and left running session={}" + " handle={} next=\"inspect it, then stop it manually\"",
                     id,
                     handle);
         });
         for (SessionId id : contents.unreadable())
-            if (!found.containsKey(id)) log.warn("record lost, nothing of it runs: session={}", id);
+            if (!found.containsKey(id)) log.warn("session record is unreadable and no workload was found for it session={}", id);
         for (SessionId id : contents.unwritten()) if (!found.containsKey(id)) forget(id);
         return adopted;
     }
@@ -67,9 +67,9 @@ final class Adoption {
     private void forget(SessionId id) {
         try {
             agentParts.journal().forget(id);
-            log.info("start that never began is forgotten session={}", id);
+            log.info("removed the record of a session that never started session={}", id);
         } catch (IOException e) {
-            log.warn("start that never began is not forgotten session={} cause={}", id, e.toString());
+            log.warn("could not remove the record of a session that never started session={} cause={}", id, e.toString());
         }
     }
 
@@ -107,11 +107,11 @@ final class Adoption {
     private SessionState state(SessionRecord record) {
         if (record.endedAt().isPresent())
             return new Ended(
-                    record.end().orElse(new End.Lost("nobody knows how")),
+                    record.end().orElse(new End.Lost("the cause is unknown")),
                     record.endedAt().get());
         Optional<Handle> handle = record.handle();
         if (handle.isEmpty())
-            return ended(record, new End.Failed("the agent stopped while starting it; start it again", List.of()));
+            return ended(record, new End.Failed("Carrel stopped while the session was starting; start the session again", List.of()));
         return switch (agentParts.look(handle.get())) {
             case Life.Alive(), Life.Resting() -> running(record, agentParts.workload(handle.get(), record.endpoint()));
             case Life.Exited exited
@@ -120,7 +120,7 @@ final class Adoption {
             case Life.Vanished vanished ->
                 ended(
                         record,
-                        new End.Lost("its program was gone when carrel came back; the machine may have restarted"));
+                        new End.Lost("the session's process was gone after Carrel restarted; the server may have rebooted"));
         };
     }
 

@@ -193,7 +193,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         services.open();
         parentKeeper.open(new KeepersNode());
         log.info(
-                "agent open node={} epoch={} sessions={} took_ms={}",
+                "agent started node={} epoch={} sessions={} took_ms={}",
                 settings.node(),
                 epoch,
                 start.next().live(),
@@ -247,8 +247,8 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         try {
             return agentParts.logOf(id).tail(lines);
         } catch (IOException e) {
-            log.warn("log unreadable session={} cause={}", id, e.toString());
-            return List.of("(its log can't be read: " + e.getMessage() + ")");
+            log.warn("could not read session log session={} cause={}", id, e.toString());
+            return List.of("(could not read the session log: " + e.getMessage() + ")");
         }
     }
 
@@ -369,9 +369,9 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         try {
             lock.close();
         } catch (IOException e) {
-            log.warn("lock not released cause={}", e.toString());
+            log.warn("could not release the state directory lock cause={}", e.toString());
         }
-        log.info("agent closed node={} sessions_left_running={}", node(), drain.live());
+        log.info("agent stopped node={} sessions_left_running={}", node(), drain.live());
     }
 
     /// For those who begin sessions that are nobody's.
@@ -434,7 +434,6 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
 
     private static FileChannel lock(Path stateDirectory) throws IOException {
         return LockFile.take(stateDirectory.resolve("lock"))
-                .orElseThrow(() -> new IOException("another carrel uses " + stateDirectory
-                        + "; stop it first, or give this one another state directory"));
+                .orElseThrow(() -> new IOException("another Carrel process is using " + stateDirectory + "; stop that process first, or use a different state directory"));
     }
 }

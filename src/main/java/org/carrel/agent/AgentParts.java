@@ -75,7 +75,7 @@ record AgentParts(
         return launchers.stream()
                 .filter(launcher -> launcher.takes(app))
                 .findFirst()
-                .orElseThrow(() -> new LaunchException("this node has nothing that starts apps like " + app.id()));
+                .orElseThrow(() -> new LaunchException("this node has no launcher that can start the app " + app.id()));
     }
 
     /// What is set on every request to it, just now.
@@ -135,7 +135,7 @@ record AgentParts(
         try {
             return logOf(id).tail(LAST_LINES);
         } catch (IOException e) {
-            log.warn("log unreadable session={} cause={}", id, e.toString());
+            log.warn("could not read session log session={} cause={}", id, e.toString());
             return List.of();
         }
     }
@@ -144,10 +144,10 @@ record AgentParts(
     End diedStarting(SessionId id, Launcher.Life life) {
         String how = switch (life) {
             case Launcher.Life.Exited(var status) -> End.Exited.how(status);
-            case Launcher.Life.Vanished() -> "the program vanished";
-            case Launcher.Life.Alive(), Launcher.Life.Resting() -> "the program was stopped";
+            case Launcher.Life.Vanished() -> "the process disappeared";
+            case Launcher.Life.Alive(), Launcher.Life.Resting() -> "the process was stopped";
         };
-        return new End.Failed(how + " before it answered", lastLines(id));
+        return new End.Failed(how + " before the app was ready", lastLines(id));
     }
 
     /// Makes a change of a session durable, or says in the log that it is not; the session goes on either way.
@@ -161,7 +161,7 @@ record AgentParts(
         } catch (IOException e) {
             disk.failed(e);
             log.warn(
-                    "record not written session={} cause={}",
+                    "could not write session record session={} cause={}",
                     sessionRuntime.record().id(),
                     e.toString());
         }
@@ -174,7 +174,7 @@ record AgentParts(
                 runtimes.values().stream().filter(SessionRuntime::isUnwritten).toList();
         if (unwritten.isEmpty() || disk.obstacle().isPresent()) return;
         for (SessionRuntime runtime : unwritten) keep(runtime, known -> known);
-        log.info("records written that waited for room sessions={}", unwritten.size());
+        log.info("wrote session records that were waiting for disk space sessions={}", unwritten.size());
     }
 
     Path socketDirectory(SessionId id) {

@@ -46,11 +46,11 @@ public record AgentSettings(
         int longest = runDirectory.toString().length() + SessionId.LENGTH + "//s".length();
         require(
                 longest <= SOCKET_PATH_MOST,
-                "the directory for sockets is too long by " + (longest - SOCKET_PATH_MOST) + " characters: "
+                "the path of the socket directory is " + (longest - SOCKET_PATH_MOST) + " characters too long: "
                         + runDirectory);
-        require(!sampleInterval.isNegative() && !sampleInterval.isZero(), "the sample interval must be more than 0");
-        require(logBytes >= 1 << 16, "a log must be allowed at least 64 KiB");
-        require(logCopies >= 0 && logCopies <= 20, "0 to 20 rotated logs can be kept");
+        require(!sampleInterval.isNegative() && !sampleInterval.isZero(), "the sample interval must be greater than 0");
+        require(logBytes >= 1 << 16, "the log size limit must be at least 64 KiB");
+        require(logCopies >= 0 && logCopies <= 20, "the number of rotated logs to keep must be between 0 and 20");
     }
 
     /// The usual choice: 5 min in the queue, ended sessions shown for 10 min, samples every 10 s, 64 MiB of disk kept

@@ -46,7 +46,7 @@ public final class AppSources implements AppCatalog, Troubles, AutoCloseable {
     /// revisions of an app that stay on the disk beside a new one, and beside those in use
     private static final int KEPT = 2;
 
-    private static final String AWAITED = "its files are about to be fetched";
+    private static final String AWAITED = "the app's files are waiting to be downloaded";
 
     private static final Logger log = LoggerFactory.getLogger(AppSources.class);
 
@@ -159,8 +159,8 @@ public final class AppSources implements AppCatalog, Troubles, AutoCloseable {
                 .limit(MOST)
                 .map(it -> new Trouble(
                         "source",
-                        it.getKey() + " still runs from its former files: " + it.getValue(),
-                        "mend its source or prepare, or name the former revision again"))
+                        it.getKey() + " is still running from its previous files: " + it.getValue(),
+                        "fix the app's source or prepare setting, or go back to the previous revision"))
                 .toList();
     }
 
@@ -183,7 +183,7 @@ public final class AppSources implements AppCatalog, Troubles, AutoCloseable {
                 } catch (RejectedExecutionException closing) {
                     return;
                 } catch (RuntimeException broken) {
-                    log.error("sources could not be looked after", broken);
+                    log.error("could not check app sources", broken);
                 }
                 cadence.sleep(LOOK_EVERY);
             }
@@ -200,7 +200,7 @@ public final class AppSources implements AppCatalog, Troubles, AutoCloseable {
             } catch (InterruptedException closing) {
                 Thread.currentThread().interrupt();
             } catch (RuntimeException broken) {
-                log.error("source could not be looked after app={}", app.id(), broken);
+                log.error("could not check app source app={}", app.id(), broken);
             } finally {
                 busy.remove(app.id());
             }
@@ -213,7 +213,7 @@ public final class AppSources implements AppCatalog, Troubles, AutoCloseable {
         if (same && System.nanoTime() - known.orElseThrow().lookAfter() < 0) return;
         Optional<Path> home = launcher.home(Role.ITSELF.of(app.id().value()));
         if (home.isEmpty() || !labels.entrySet().containsAll(app.needs().entrySet())) {
-            put(app, source, Optional.empty(), Optional.of("this machine doesn't run it"), 0, OBSTACLE_KEPT);
+            put(app, source, Optional.empty(), Optional.of("this node does not run the app"), 0, OBSTACLE_KEPT);
             return;
         }
         Path all = home.get().resolve("source");
@@ -228,7 +228,7 @@ public final class AppSources implements AppCatalog, Troubles, AutoCloseable {
             Optional<String> failure =
                     inTurn(() -> sourceFetcher.fetch(app, source, files, unneeded(all, former), told));
             if (failure.isPresent()) {
-                String why = "its files can't be fetched: " + failure.get();
+                String why = "could not download the app's files: " + failure.get();
                 if (former.isPresent()) stale.put(app.id(), why);
                 put(app, source, former, saying(former, why), failures + 1, RestartBackoff.pause(failures + 1));
                 return;

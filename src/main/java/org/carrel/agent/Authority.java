@@ -154,7 +154,7 @@ final class Authority implements AutoCloseable {
             step.effects().forEach(effects);
         } catch (RuntimeException e) {
             // a bug; the state before stands and the node goes on
-            log.error("event failed event={}", letter.event(), e);
+            log.error("could not process agent event event={}", letter.event(), e);
             letter.reply().completeExceptionally(e);
         }
     }

@@ -93,7 +93,7 @@ public final class ChildKeeper implements AutoCloseable {
                     }
                     if (copies.isEmpty()) news.next(REST);
                 } catch (RuntimeException broken) {
-                    log.error("children could not be looked after", broken);
+                    log.error("could not check child processes", broken);
                 }
             }
         } catch (InterruptedException closing) {
@@ -131,7 +131,7 @@ public final class ChildKeeper implements AutoCloseable {
             String said = String.valueOf(untold.getMessage());
             if (!said.equals(trouble))
                 log.warn(
-                        "computations whose client is gone can't be found cause=\"{}\" next=\"modprobe unix_diag\"",
+                        "could not detect computations whose client has" + " disconnected cause=\"{}\" next=\"modprobe unix_diag\"",
                         said);
             trouble = said;
         }
@@ -169,7 +169,7 @@ public final class ChildKeeper implements AutoCloseable {
                 copy.forks().end(copy.handle(), connection);
                 ended.increment();
                 log.info(
-                        "computation ended app={} session={} pid={} cpu_ms={} client={} why=\"its client is gone\"",
+                        "computation stopped app={} session={} pid={}" + " cpu_ms={} client={} why=\"the client disconnected\"",
                         copy.session().app(),
                         copy.session().id(),
                         child.map(Child::pid).map(String::valueOf).orElse(""),
@@ -177,7 +177,7 @@ public final class ChildKeeper implements AutoCloseable {
                         known.client().map(FrontClient::address).orElse("unknown"));
             } catch (IOException failed) {
                 log.warn(
-                        "computation not ended session={} cause=\"{}\"",
+                        "could not stop computation session={} cause=\"{}\"",
                         copy.session().id(),
                         failed.getMessage());
             } finally {
@@ -192,7 +192,7 @@ public final class ChildKeeper implements AutoCloseable {
                 copy.forks().sweep(copy.handle(), copy.directories());
             } catch (IOException failed) {
                 if (Thread.currentThread().isInterrupted()) return; // closing
-                log.warn("not swept session={} cause=\"{}\"", copy.session().id(), failed.getMessage());
+                log.warn("could not clean up after child processes session={} cause=\"{}\"", copy.session().id(), failed.getMessage());
             }
     }
 
@@ -209,7 +209,7 @@ public final class ChildKeeper implements AutoCloseable {
             copy.forks().end(copy.handle(), child.get().connection());
             asked.increment();
             log.info(
-                    "computation ended app={} session={} pid={} client={} why=\"an administrator asked for it\"",
+                    "computation stopped app={} session={} pid={}" + " client={} why=\"requested by an administrator\"",
                     copy.session().app(),
                     copy.session().id(),
                     pid,

@@ -45,7 +45,7 @@ final class DiskSpace implements Troubles {
             return Optional.empty();
         } catch (IOException e) {
             return Optional.of(
-                    "the disk of " + node + " can't be written: " + e.getMessage() + "; tell its administrator");
+                    "could not write to the disk of " + node + ": " + e.getMessage() + "; contact an administrator");
         }
     }
 
@@ -53,13 +53,12 @@ final class DiskSpace implements Troubles {
     public List<Trouble> present() {
         return obstacle().stream()
                 .map(why -> new Trouble(
-                        "disk", why, "what runs goes on; new sessions start again by themselves when there is room"))
+                        "disk", why, "running sessions continue; new sessions can start again as soon as disk space is available"))
                 .toList();
     }
 
     private String full(long free) {
-        return "the disk of " + node + " is full: " + (free >> 20) + " MiB are left and " + (reserveBytes >> 20)
-                + " MiB are kept free; make room below " + directory;
+        return "the disk of " + node + " is full: " + (free >> 20) + " MiB is free and at least " + (reserveBytes >> 20) + " MiB is required; free up space in " + directory;
     }
 
     private void tryWriting() throws IOException {

@@ -65,7 +65,7 @@ final class EffectRunner implements AutoCloseable {
         brief.shutdown();
         try {
             if (!brief.awaitTermination(CLOSE_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
-                log.warn("errands still under way at the end");
+                log.warn("background tasks were still running at shutdown");
                 brief.shutdownNow();
             }
             patient.awaitTermination(CLOSE_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
@@ -94,7 +94,7 @@ final class EffectRunner implements AutoCloseable {
                 try {
                     launcher.settled(workload.handle());
                 } catch (IOException e) {
-                    log.warn("priority not raised session={} cause={}", session.id(), e.toString());
+                    log.warn("could not raise session priority session={} cause={}", session.id(), e.toString());
                 }
             });
     }
@@ -112,11 +112,11 @@ final class EffectRunner implements AutoCloseable {
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                 } catch (RuntimeException e) {
-                    if (!closed) log.error("errand failed session={}", id, e);
+                    if (!closed) log.error("background task failed session={}", id, e);
                 }
             });
         } catch (RejectedExecutionException e) {
-            log.info("errand left for the next start session={}", id);
+            log.info("background task postponed until the next start of Carrel session={}", id);
         }
     }
 }

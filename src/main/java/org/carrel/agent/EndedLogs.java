@@ -90,7 +90,7 @@ public final class EndedLogs implements AutoCloseable {
             AtomicFile.replace(file, (String.join("\n", last) + "\n").getBytes(StandardCharsets.UTF_8));
             if (!plan.ship().isEmpty()) ship(session, last);
         } catch (IOException failed) {
-            log.warn("log of an ended session not kept session={} cause=\"{}\"", session.id(), failed.toString());
+            log.warn("could not save the log of an ended session session={} cause=\"{}\"", session.id(), failed.toString());
         }
     }
 
@@ -103,7 +103,7 @@ public final class EndedLogs implements AutoCloseable {
             List<String> all = Files.readAllLines(kept.get());
             return all.subList(Math.max(0, all.size() - most), all.size());
         } catch (IOException unreadable) {
-            return List.of("(its log can't be read: " + unreadable.getMessage() + ")");
+            return List.of("(could not read the session log: " + unreadable.getMessage() + ")");
         }
     }
 
@@ -120,7 +120,7 @@ public final class EndedLogs implements AutoCloseable {
         }
         int status = shipper.waitFor();
         deadline.interrupt();
-        if (status != 0) throw new IOException(plan.ship().getFirst() + " ended with " + status);
+        if (status != 0) throw new IOException(plan.ship().getFirst() + " exited with status " + status);
     }
 
     private static void endLate(Process shipper) {
@@ -160,7 +160,7 @@ public final class EndedLogs implements AutoCloseable {
                 Files.delete(file);
             }
         } catch (IOException failed) {
-            log.warn("old logs of sessions stay cause=\"{}\"", failed.toString());
+            log.warn("could not delete old session logs cause=\"{}\"", failed.toString());
         }
     }
 

@@ -91,7 +91,7 @@ final class GuestMonitor {
         try {
             return launcher.guests();
         } catch (IOException unseen) {
-            log.warn("guests can't be seen launcher={} cause={}", launcher.name(), unseen.toString());
+            log.warn("could not list guests launcher={} cause={}", launcher.name(), unseen.toString());
             return List.of();
         }
     }

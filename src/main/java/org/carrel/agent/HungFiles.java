@@ -23,14 +23,14 @@ record HungFiles(AgentParts agentParts) implements Troubles {
             try {
                 paths.addAll(launcher.hungFiles());
             } catch (IOException e) {
-                log.warn("nobody knows which files hang launcher={} cause={}", launcher.name(), e.toString());
+                log.warn("could not check for unresponsive file systems launcher={} cause={}", launcher.name(), e.toString());
             }
         return paths.stream()
                 .limit(MOST)
                 .map(path -> new Trouble(
                         "files",
-                        "the disk or file server that holds " + path + " doesn't answer",
-                        "look at it: apps that need these files start again when it answers; all others go on"))
+                        "the disk or file server for " + path + " is not responding",
+                        "check the disk or file server; apps that need these files can" + " start again when it responds, and other apps are not affected"))
                 .toList();
     }
 }

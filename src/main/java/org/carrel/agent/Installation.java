@@ -116,14 +116,14 @@ final class Installation {
             }
             int status = started.waitFor();
             deadline.interrupt();
-            if (status != 0) failure = Optional.of("its install command ended with status " + status + lastLine());
+            if (status != 0) failure = Optional.of("the install command exited with status " + status + lastLine());
         } catch (IOException broken) {
-            failure = Optional.of("its install command could not be run: " + broken.getMessage());
+            failure = Optional.of("could not run the install command: " + broken.getMessage());
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
-            failure = Optional.of("its install command was stopped");
+            failure = Optional.of("the install command was interrupted");
         } finally {
-            log.info("service install over app={} failure=\"{}\" output={}", app, failure.orElse(""), output);
+            log.info("service install finished app={} failure=\"{}\" output={}", app, failure.orElse(""), output);
             over = true;
         }
     }

@@ -86,7 +86,7 @@ final class Journal {
             for (Path directory : directories) {
                 String name = directory.getFileName().toString();
                 if (!SessionId.isWellFormed(name)) {
-                    log.warn("journal holds a stranger name={}", name);
+                    log.warn("ignored an unexpected directory in the session journal name={}", name);
                     continue;
                 }
                 SessionId id = new SessionId(name);
@@ -107,7 +107,7 @@ final class Journal {
         try (DirectoryStream<Path> unfinished = Files.newDirectoryStream(directory, "*" + AtomicFile.UNFINISHED)) {
             for (Path file : unfinished) Files.delete(file);
         } catch (IOException | DirectoryIteratorException e) {
-            log.warn("unfinished record stays session={} cause={}", directory.getFileName(), e.toString());
+            log.warn("could not delete incomplete session record session={} cause={}", directory.getFileName(), e.toString());
         }
     }
 
@@ -130,15 +130,15 @@ final class Journal {
             before = Long.parseLong(
                     Files.readString(epochFile, StandardCharsets.US_ASCII).trim());
         } catch (NoSuchFileException e) {
-            log.info("first start here epoch_file={}", epochFile);
+            log.info("no epoch file found, assuming this is the node's first start epoch_file={}", epochFile);
         } catch (IOException | NumberFormatException e) {
-            log.warn("epoch unreadable file={} cause={}", epochFile, e.toString());
+            log.warn("could not read epoch file file={} cause={}", epochFile, e.toString());
         }
         try {
             AtomicFile.replace(epochFile, Long.toString(before + 1).getBytes(StandardCharsets.US_ASCII));
         } catch (IOException e) {
             unwritten.accept(e);
-            log.warn("epoch not written file={} cause={}", epochFile, e.toString());
+            log.warn("could not write epoch file file={} cause={}", epochFile, e.toString());
         }
         return before + 1;
     }
@@ -158,9 +158,9 @@ final class Journal {
         good.ifPresent(record -> {
             try {
                 write(record);
-                log.warn("record healed session={} from={}", id, first.isPresent() ? RECORD : COPY);
+                log.warn("session record repaired session={} from={}", id, first.isPresent() ? RECORD : COPY);
             } catch (IOException e) {
-                log.warn("record not healed session={} cause={}", id, e.toString());
+                log.warn("could not repair session record session={} cause={}", id, e.toString());
             }
         });
         return good;
@@ -169,10 +169,10 @@ final class Journal {
     private static Optional<SessionRecord> read(Path file, SessionId id, Path directory) {
         try (InputStream in = Files.newInputStream(file)) {
             SessionRecord record = RecordFormat.read(in.readNBytes(RecordFormat.BYTES_MOST + 64));
-            if (!record.id().equals(id)) throw new IOException("belongs to " + record.id());
+            if (!record.id().equals(id)) throw new IOException("the record belongs to session " + record.id());
             return Optional.of(record);
         } catch (IOException e) {
-            log.warn("record unreadable session={} file={} cause={}", id, directory.relativize(file), e.toString());
+            log.warn("could not read session record session={} file={} cause={}", id, directory.relativize(file), e.toString());
             return Optional.empty();
         }
     }

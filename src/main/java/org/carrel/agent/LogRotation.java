@@ -63,7 +63,7 @@ final class LogRotation implements AutoCloseable {
             if (rotated) log.debug("log rotated session={}", id);
             return rotated;
         } catch (IOException | RuntimeException e) {
-            log.warn("log not rotated session={} cause={}", id, e.toString());
+            log.warn("could not rotate session log session={} cause={}", id, e.toString());
             return false;
         }
     }

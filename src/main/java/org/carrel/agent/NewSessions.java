@@ -23,7 +23,7 @@ import org.carrel.port.ViewBoard;
 
 /// Begins sessions of this node: says what stands in the way, else has the authority reserve one.
 final class NewSessions {
-    private static final String BUSY = "this node is busy and could not decide in time; try again in a moment";
+    private static final String BUSY = "the request timed out because this server is busy; try again in a moment";
 
     private final AgentParts agentParts;
     private final ViewBoard board;
@@ -74,15 +74,15 @@ final class NewSessions {
         AppId app = key.app();
         if (entry.isEmpty())
             return Optional.of(
-                    "there is no app " + app + " on " + agentParts.settings().node() + "; look at the catalogue");
+                    "app " + app + " was not found on " + agentParts.settings().node() + "; check the list of apps");
         boolean service = entry.get().app().service().isPresent();
         if (service && !isOwnCopy(key, entry.get().app()))
-            return Optional.of(app + " is a service: an administrator starts it with carrel launch");
+            return Optional.of(app + " is a service, which only an administrator can start with carrel launch");
         if (key.owner() instanceof Visitor
                 && entry.get().app().audience().visitors().isEmpty())
-            return Optional.of(app + " isn't open to visitors");
+            return Optional.of(app + " is not open to anonymous visitors");
         if (!service && !(key.owner() instanceof UserId || key.owner() instanceof Visitor))
-            return Optional.of(app + " is no service");
+            return Optional.of(app + " is not a service");
         App wanted = entry.get().app();
         Optional<KindDriver> kind = Optional.ofNullable(agentParts.kinds().get(wanted.kind()));
         return entry.get()
@@ -122,9 +122,9 @@ final class NewSessions {
             case PlacementCall.Reserve reserve -> reserve(reserve);
             case PlacementCall.Withdraw(var withdraw) -> authority.ask(withdraw);
             case PlacementCall.ForKeyLock other ->
-                throw new IllegalArgumentException("an agent holds no locks: " + other);
+                throw new IllegalArgumentException("an agent does not handle lock calls: " + other);
             case PlacementCall.ForQuota other ->
-                throw new IllegalArgumentException("an agent counts no quotas: " + other);
+                throw new IllegalArgumentException("an agent does not handle quota calls: " + other);
         };
     }
 
@@ -163,12 +163,12 @@ final class NewSessions {
             case NodeAnswer.Draining() -> new Begun.Draining();
             case NodeAnswer.Impossible(var why) -> new Begun.Impossible(why);
             // a begin of this node has no token, and nobody withdraws it
-            case NodeAnswer.Superseded superseded -> throw new IllegalStateException("no token, and " + superseded);
-            case NodeAnswer.Restarted restarted -> throw new IllegalStateException("no epoch, and " + restarted);
-            case NodeAnswer.Withdrawn withdrawn -> new Begun.Impossible("this request was called off; start again");
-            case NodeAnswer.Report report -> throw new IllegalStateException("not an answer to begin: " + report);
-            case NodeAnswer.Now now -> throw new IllegalStateException("not an answer to begin: " + now);
-            case NodeAnswer.Nothing nothing -> throw new IllegalStateException("no answer to begin");
+            case NodeAnswer.Superseded superseded -> throw new IllegalStateException("unexpected response to a request without a fencing token: " + superseded);
+            case NodeAnswer.Restarted restarted -> throw new IllegalStateException("unexpected response to a request without an epoch: " + restarted);
+            case NodeAnswer.Withdrawn withdrawn -> new Begun.Impossible("this request was canceled; start the session again");
+            case NodeAnswer.Report report -> throw new IllegalStateException("unexpected response to a start request: " + report);
+            case NodeAnswer.Now now -> throw new IllegalStateException("unexpected response to a start request: " + now);
+            case NodeAnswer.Nothing nothing -> throw new IllegalStateException("no response to a start request");
         };
     }
 

@@ -45,7 +45,7 @@ final class NodeGauge {
             Memory memory = memory();
             return new Reading(cpuPercent(), memory.used(), memory.total(), load1());
         } catch (IOException | RuntimeException e) {
-            if (!complained) log.warn("node facts unreadable cause={}", e.toString());
+            if (!complained) log.warn("could not read the node's resource usage cause={}", e.toString());
             complained = true;
             return Reading.NONE;
         }

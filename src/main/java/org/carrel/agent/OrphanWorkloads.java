@@ -37,11 +37,10 @@ final class OrphanWorkloads implements Troubles {
                 .orElseGet(OptionalLong::empty);
         return new Trouble(
                 "orphan",
-                "a workload of session " + id + " runs and no record says whose it is"
+                "a workload of session " + id + " is running but has no session record"
                         + (pid.isPresent() ? ", pid " + pid.getAsLong() : ""),
                 pid.isPresent()
-                        ? "look at it (ps -fp " + pid.getAsLong() + "), then end it by hand (kill " + pid.getAsLong()
-                                + "); its log is " + agentParts.logPath(handle, id)
-                        : "look at it by its handle " + handle + ", then end it by hand");
+                        ? "inspect the process (ps -fp " + pid.getAsLong() + "), then stop it manually (kill " + pid.getAsLong() + "); its log is " + agentParts.logPath(handle, id)
+                        : "find the workload by its handle " + handle + ", then stop it manually");
     }
 }

@@ -95,7 +95,7 @@ final class ParentKeeper implements Troubles, AutoCloseable {
         Optional<Forking> forking = driver.forking(app);
         boolean parent = session.owner().is(Role.ITSELF);
         if (forking.isEmpty()) {
-            if (parent) throw new IllegalArgumentException("its sessions aren't forked any more");
+            if (parent) throw new IllegalArgumentException("sessions of this app are no longer forked");
             return driver.plan(app, site);
         }
         if (parent) return forking.get().parent(app, site);
@@ -143,7 +143,7 @@ final class ParentKeeper implements Troubles, AutoCloseable {
         return Optional.ofNullable(attempts.get(app))
                 .filter(attempt -> attempt.loaded().equals(loaded))
                 .flatMap(Attempt::refusal)
-                .orElse("there is no parent yet that has loaded the app as it is now");
+                .orElse("no parent process has loaded the current version of the app yet");
     }
 
     @Override
@@ -152,9 +152,8 @@ final class ParentKeeper implements Troubles, AutoCloseable {
         attempts.forEach((app, attempt) -> attempt.refusal()
                 .ifPresent(why -> all.add(new Trouble(
                         "fork",
-                        "sessions of " + app + " start the ordinary way, because " + why,
-                        "open connections in the server function or in onStart, not while the app is loaded; or say"
-                                + " start: ordinary"))));
+                        "sessions of " + app + " start without forking, because " + why,
+                        "open connections in the server function or in onStart, not" + " while the app is loading; or set start: ordinary"))));
         return all.stream().limit(Troubles.MOST).toList();
     }
 
@@ -168,7 +167,7 @@ final class ParentKeeper implements Troubles, AutoCloseable {
                 try {
                     any = look(node);
                 } catch (RuntimeException broken) {
-                    log.error("parents could not be looked after", broken);
+                    log.error("could not check parent processes", broken);
                 }
                 Thread.sleep(any ? LOOK_EVERY : cadence.pause(REST));
             }
@@ -222,7 +221,7 @@ final class ParentKeeper implements Troubles, AutoCloseable {
                         && begun(one).isBefore(served))
                 .isEmpty();
         if (needed || parent.state() instanceof Draining) return;
-        log.info("parent ends, since no session needs it app={} session={}", parent.app(), parent.id());
+        log.info("stopping a parent process that no session needs app={} session={}", parent.app(), parent.id());
         node.stop(parent.id(), OUT_OF_DATE);
     }
 
@@ -254,10 +253,10 @@ final class ParentKeeper implements Troubles, AutoCloseable {
             case Begun.Granted(var session) -> began(app.id(), last, session);
             case Begun.Existing(var session) -> began(app.id(), last, session);
             case Begun.Full(var shortage, var later) -> failed(app.id(), last, List.of(shortage));
-            case Begun.Limited limited -> throw new IllegalStateException("an agent limits nobody: " + limited);
+            case Begun.Limited limited -> throw new IllegalStateException("unexpected quota response from the agent: " + limited);
             case Begun.Draining() -> {}
             case Begun.Impossible(var cause) -> failed(app.id(), last, List.of(cause));
-            case Begun.Waiting waiting -> throw new IllegalStateException("an agent lets nobody wait: " + waiting);
+            case Begun.Waiting waiting -> throw new IllegalStateException("unexpected waiting response from the agent: " + waiting);
         }
     }
 
@@ -282,7 +281,7 @@ final class ParentKeeper implements Troubles, AutoCloseable {
     }
 
     private void began(AppId app, Attempt last, Session session) {
-        log.info("parent begins app={} session={}", app, session.id());
+        log.info("starting parent process app={} session={}", app, session.id());
         attempts.put(
                 app,
                 new Attempt(
@@ -311,10 +310,10 @@ final class ParentKeeper implements Troubles, AutoCloseable {
         int failures = last.failures() + 1;
         Duration pause = RestartBackoff.pause(failures);
         log.warn(
-                "no parent app={} failures={} because=\"{}\"",
+                "could not start parent process app={} failures={} because=\"{}\"",
                 app,
                 failures,
-                refusal.orElse(lines.isEmpty() ? "it ended" : lines.getLast()));
+                refusal.orElse(lines.isEmpty() ? "the process exited" : lines.getLast()));
         Attempt next =
                 new Attempt(last.loaded(), Optional.empty(), failures, System.nanoTime() + pause.toNanos(), refusal);
         attempts.put(app, next);

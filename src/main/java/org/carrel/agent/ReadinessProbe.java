@@ -33,7 +33,7 @@ final class ReadinessProbe {
             while (request.hasRemaining()) channel.write(request);
             String line = statusLine(channel);
             Matcher matcher = STATUS_LINE.matcher(line);
-            if (!matcher.matches()) throw new IOException("it does not speak HTTP");
+            if (!matcher.matches()) throw new IOException("the response is not HTTP");
             return Integer.parseInt(matcher.group(1));
         }
     }
@@ -45,7 +45,7 @@ final class ReadinessProbe {
         try (SocketChannel channel = connect(endpoint)) {
             ByteBuffer said = ByteBuffer.allocate(bytes);
             while (said.hasRemaining())
-                if (channel.read(said) < 0) throw new IOException("it hung up before it had greeted");
+                if (channel.read(said) < 0) throw new IOException("the app closed the connection before sending its greeting");
             return new String(said.array(), StandardCharsets.ISO_8859_1);
         }
     }
@@ -80,11 +80,11 @@ final class ReadinessProbe {
     private static String statusLine(SocketChannel channel) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(STATUS_LINE_MOST);
         while (bytes.hasRemaining()) {
-            if (channel.read(bytes) < 0) throw new IOException("it hung up before it answered");
+            if (channel.read(bytes) < 0) throw new IOException("the app closed the connection before responding");
             int end = indexOfCr(bytes);
             if (end >= 0) return new String(bytes.array(), 0, end, StandardCharsets.ISO_8859_1);
         }
-        throw new IOException("it does not speak HTTP");
+        throw new IOException("the response is not HTTP");
     }
 
     private static int indexOfCr(ByteBuffer bytes) {

@@ -55,7 +55,7 @@ final class RecordFormat {
         byte[] body = JSON.writeValueAsBytes(tree(record));
         if (body.length > BYTES_MOST)
             throw new IOException(
-                    "the record of " + record.id() + " has " + body.length + " bytes, more than " + BYTES_MOST);
+                    "the record of session " + record.id() + " has " + body.length + " bytes, which exceeds the limit of " + BYTES_MOST);
         ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + body.length);
         bytes.putInt(MAGIC).putShort(VERSION).putInt(body.length).putInt(0).put(body);
         bytes.putInt(HEAD_BYTES - 4, checksum(bytes.array()));
@@ -64,19 +64,19 @@ final class RecordFormat {
 
     /// @throws IOException with what is wrong with it
     static SessionRecord read(byte[] bytes) throws IOException {
-        if (bytes.length < HEAD_BYTES) throw new IOException("cut off after " + bytes.length + " bytes");
+        if (bytes.length < HEAD_BYTES) throw new IOException("the record is truncated after " + bytes.length + " bytes");
         ByteBuffer head = ByteBuffer.wrap(bytes);
-        if (head.getInt() != MAGIC) throw new IOException("not a session's record");
+        if (head.getInt() != MAGIC) throw new IOException("the file is not a session record");
         short version = head.getShort();
         int length = head.getInt();
         if (length != bytes.length - HEAD_BYTES)
-            throw new IOException("says it has " + length + " bytes and has " + (bytes.length - HEAD_BYTES));
-        if (head.getInt() != checksum(bytes)) throw new IOException("checksum doesn't match");
-        if (version != VERSION) throw new IOException("version " + version + " is not known here");
+            throw new IOException("the record header declares " + length + " bytes, but the body has " + (bytes.length - HEAD_BYTES));
+        if (head.getInt() != checksum(bytes)) throw new IOException("checksum mismatch");
+        if (version != VERSION) throw new IOException("unsupported record version " + version);
         try {
             return record(JSON.readTree(bytes, HEAD_BYTES, length));
         } catch (IllegalArgumentException | DateTimeException e) {
-            throw new IOException("holds an impossible value: " + e.getMessage(), e);
+            throw new IOException("the record contains an invalid value: " + e.getMessage(), e);
         }
     }
 
@@ -244,7 +244,7 @@ final class RecordFormat {
             case "exited" -> new End.Exited(tree.path("status").asInt(), lines);
             case "failed" -> new End.Failed(text, lines);
             case "lost" -> new End.Lost(text);
-            default -> throw new IllegalArgumentException("no such end: " + is);
+            default -> throw new IllegalArgumentException("unknown type of session end: " + is);
         };
     }
 
@@ -253,7 +253,7 @@ final class RecordFormat {
     }
 
     private static String text(JsonNode tree, String name) throws IOException {
-        if (!tree.path(name).isTextual()) throw new IOException("lacks \"" + name + "\"");
+        if (!tree.path(name).isTextual()) throw new IOException("missing field \"" + name + "\"");
         return tree.get(name).asText();
     }
 }

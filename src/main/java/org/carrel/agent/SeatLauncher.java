@@ -26,7 +26,7 @@ record SeatLauncher(Function<SessionId, Path> records) implements Launcher {
 
     @Override
     public Handle launch(LaunchSpec spec) {
-        throw new IllegalStateException("a seat is taken, not launched: " + spec.id());
+        throw new IllegalStateException("a seat in a shared session cannot be launched: " + spec.id());
     }
 
     @Override
@@ -42,7 +42,7 @@ record SeatLauncher(Function<SessionId, Path> records) implements Launcher {
 
     @Override
     public String isolation() {
-        return "users of one shared session aren't kept apart by the machine";
+        return "users of a shared session are not isolated from each other by the operating system";
     }
 
     @Override

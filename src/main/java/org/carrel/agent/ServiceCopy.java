@@ -83,7 +83,7 @@ final class ServiceCopy {
                 .filter(SessionState.Ended.class::isInstance)
                 .map(state -> ((SessionState.Ended) state).end());
         Level level = end.filter(End.Stopped.class::isInstance).isPresent() ? Level.INFO : Level.WARN;
-        later(end.map(ServiceCopy::sentence).orElse("it ended"), level);
+        later(end.map(ServiceCopy::sentence).orElse("the replica stopped"), level);
     }
 
     private static String sentence(End end) {
@@ -96,8 +96,8 @@ final class ServiceCopy {
     }
 
     private static Optional<String> obstacle(Optional<AppCatalog.Entry> entry) {
-        if (entry.isEmpty()) return Optional.of("there is no such app on this node any more");
-        if (entry.get().app().service().isEmpty()) return Optional.of("the app is no service any more");
+        if (entry.isEmpty()) return Optional.of("the app no longer exists on this node");
+        if (entry.get().app().service().isEmpty()) return Optional.of("the app is no longer a service");
         return entry.get().obstacle();
     }
 
@@ -107,10 +107,10 @@ final class ServiceCopy {
             case Begun.Granted(var session) -> live = Optional.of(session);
             case Begun.Existing(var session) -> live = Optional.of(session);
             case Begun.Full(var shortage, var later) -> failed(shortage);
-            case Begun.Limited limited -> throw new IllegalStateException("an agent limits nobody: " + limited);
+            case Begun.Limited limited -> throw new IllegalStateException("unexpected quota response from the agent: " + limited);
             case Begun.Draining() -> later("the node is being drained", Level.INFO);
             case Begun.Impossible(var cause) -> failed(cause);
-            case Begun.Waiting waiting -> throw new IllegalStateException("an agent lets nobody wait: " + waiting);
+            case Begun.Waiting waiting -> throw new IllegalStateException("unexpected waiting response from the agent: " + waiting);
         }
     }
 
@@ -121,7 +121,7 @@ final class ServiceCopy {
         Optional<Installation> done = installation.filter(it -> it.command().equals(command));
         if (done.isEmpty() || installAgain) {
             installAgain = false;
-            log.info("service install app={} command={}", id, command);
+            log.info("installing service app={} command={}", id, command);
             installation = Optional.of(node.install(app));
             return false;
         }
@@ -135,7 +135,7 @@ final class ServiceCopy {
             node.installed(app, Installation.digest(command));
             return true;
         } catch (IOException | IllegalArgumentException unwritten) {
-            failed("it can't be remembered that it is installed: " + unwritten.getMessage());
+            failed("could not record that the service is installed: " + unwritten.getMessage());
             return false;
         }
     }
@@ -153,7 +153,7 @@ final class ServiceCopy {
         notBefore = System.nanoTime() + pause.toNanos();
         log.atLevel(level)
                 .log(
-                        "no service app={} failures={} again_in_ms={} cause=\"{}\"",
+                        "service is not running app={} failures={} again_in_ms={} cause=\"{}\"",
                         id,
                         failures,
                         pause.toMillis(),

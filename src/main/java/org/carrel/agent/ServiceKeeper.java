@@ -76,9 +76,9 @@ final class ServiceKeeper implements AutoCloseable {
         if (running.isEmpty()) return;
         try {
             agent.change(ServiceMetadata.want(running));
-            log.warn("services kept as they run, since the metadata was lost apps={}", running);
+            log.warn("node metadata was lost, keeping the services that are running apps={}", running);
         } catch (IOException e) {
-            log.error("services can't be remembered apps={} cause=\"{}\"", running, e.toString());
+            log.error("could not save the list of services apps={} cause=\"{}\"", running, e.toString());
         }
     }
 
@@ -89,7 +89,7 @@ final class ServiceKeeper implements AutoCloseable {
                 try {
                     look();
                 } catch (RuntimeException broken) {
-                    log.error("services could not be looked after", broken);
+                    log.error("could not check services", broken);
                 }
                 views.next(copies.isEmpty() ? cadence.pause(REST) : LOOK_EVERY);
             }
@@ -103,7 +103,7 @@ final class ServiceKeeper implements AutoCloseable {
         Set<SessionKey> wanted = wanted();
         for (Session session : live(view).values())
             if (!wanted.contains(session.key()) && !(session.state() instanceof SessionState.Draining))
-                agent.stop(session.id(), new End.Stopped("an administrator, with all copies or this one"));
+                agent.stop(session.id(), new End.Stopped("an administrator who removed this service replica"));
         forgetUnwanted();
         Map<SessionKey, Session> newest = newest(view);
         for (SessionKey key : wanted)

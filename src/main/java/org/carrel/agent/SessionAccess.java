@@ -134,8 +134,8 @@ final class SessionAccess implements Admission {
                     driver.greeting().map(greeting -> new Greeted(greeting.bytes(), connectionsMost(session))),
                     proof.map(Proof::fresh));
         } catch (IOException unproved) {
-            log.error("user can't be signed on session={} cause=\"{}\"", session.id(), unproved.getMessage());
-            return new Verdict.Unreachable("you can't be signed on there: " + unproved.getMessage());
+            log.error("could not sign the user in to the app session={} cause=\"{}\"", session.id(), unproved.getMessage());
+            return new Verdict.Unreachable("could not sign you in to the app: " + unproved.getMessage());
         }
     }
 

@@ -110,7 +110,7 @@ final class SessionMonitor implements AutoCloseable {
                         agentParts.writeAgain();
                     }
                 } catch (RuntimeException e) {
-                    log.error("observation failed", e);
+                    log.error("could not check running sessions", e);
                 }
                 Thread.sleep(pause);
                 if (isVacant()) news.next(Duration.ofNanos(nextSample - System.nanoTime()));
@@ -168,7 +168,7 @@ final class SessionMonitor implements AutoCloseable {
                 authority.tell(
                         new NodeEvent.Gone(session.id(), new End.Exited(status, agentParts.lastLines(session.id()))));
             case Life.Vanished vanished ->
-                authority.tell(new NodeEvent.Gone(session.id(), new End.Lost("its program vanished without a word")));
+                authority.tell(new NodeEvent.Gone(session.id(), new End.Lost("the session's process disappeared unexpectedly")));
         }
     }
 
@@ -201,7 +201,7 @@ final class SessionMonitor implements AutoCloseable {
 
     private Seen see(Asked one) throws IOException {
         Optional<Launcher> launcher = agentParts.launcher(one.workload().handle());
-        if (launcher.isEmpty()) throw new IOException("no launcher");
+        if (launcher.isEmpty()) throw new IOException("the session has no launcher");
         Usage usage = launcher.get().usage(one.workload().handle());
         Optional<Activity> activity = launcher.get().activity(one.workload().handle());
         boolean working = isWorking(one) || activity.filter(Activity::working).isPresent();
@@ -292,7 +292,7 @@ final class SessionMonitor implements AutoCloseable {
         if (!draining || !suspends || IdleDecision.isBusy(useSignals.working(), useSignals.cpuPercent()))
             return Optional.empty();
         return Optional.of(new IdleVerdict.Stop(
-                "its machine is being drained: it was suspended, and goes on where it is opened next"));
+                "the server is being drained: the session was" + " suspended and will resume when you open it again"));
     }
 
     private Optional<IdleVerdict> left(Asked one, UseSignals useSignals, Instant now) {

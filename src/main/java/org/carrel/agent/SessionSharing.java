@@ -41,7 +41,7 @@ final class SessionSharing {
 
     SharingAnswer change(SessionId id, UserId by, SharingChange wanted) throws InterruptedException {
         Optional<Session> session = views.current().session(id);
-        if (session.isEmpty()) return new Refused("there is no such session any more");
+        if (session.isEmpty()) return new Refused("the session no longer exists");
         SharingRules rules = appCatalog
                 .find(session.get().app())
                 .map(entry -> entry.app().audience().sharing())
@@ -54,7 +54,7 @@ final class SessionSharing {
         Optional<NodeAnswer> answer = authority.ask(new NodeEvent.Share(id, by, change));
         if (answer.isPresent() && answer.get() instanceof NodeAnswer.Impossible(var why)) return new Refused(why);
         if (answer.isEmpty() || !(answer.get() instanceof NodeAnswer.Now(var now)) || now.isEmpty())
-            return new Refused("this node is busy and could not decide in time; try again in a moment");
+            return new Refused("the request timed out because this server is busy; try again in a moment");
         write(id);
         return new SharingAnswer.Done(now.get());
     }
@@ -65,7 +65,7 @@ final class SessionSharing {
                 rules.links()
                         ? unfit(session, offer.role())
                         : Optional.of(
-                                "people can't be invited into sessions of this app: its settings say share: false");
+                                "sessions of this app cannot be shared, because its settings have share: false");
             case SharingChange.Ask(var role, var _) -> unfit(session, role);
             case SharingChange.Join _,
                     SharingChange.Answer _,
@@ -77,27 +77,27 @@ final class SessionSharing {
 
     /// Why nobody else can come into this session, or not in this role.
     private Optional<String> unfit(Session session, ShareRole role) {
-        if (!(session.owner() instanceof UserId)) return Optional.of("only sessions of users can be shared");
+        if (!(session.owner() instanceof UserId)) return Optional.of("only sessions of signed-in users can be shared");
         Optional<SessionRecord> record =
                 Optional.ofNullable(agentParts.runtimes().get(session.id())).map(SessionRuntime::record);
         KindDriver driver = agentParts.kinds().get(session.kind());
-        if (record.isEmpty() || driver == null) return Optional.of("this session doesn't run; start it again");
+        if (record.isEmpty() || driver == null) return Optional.of("this session is not running; start the session again");
         if (record.get()
                 .handle()
                 .filter(it -> it.launcher().equals(Seats.LAUNCHER))
                 .isPresent())
-            return Optional.of("users of this app are in one program already, where one's own part can't be shared");
+            return Optional.of("this session cannot be shared, because the users of this app run in a single process");
         if (role == ShareRole.WORK) return Optional.empty();
         try {
             return driver.showsPages(record.get().served())
                     ? Optional.empty()
-                    : Optional.of("nobody can only look at this app; let them work in it, or nobody in");
+                    : Optional.of("this app does not support view-only sharing; give full" + " access instead, or do not share the session");
         } catch (IOException silent) {
             log.info(
-                    "whether pages can be shown isn't known session={} cause=\"{}\"",
+                    "could not check whether the app supports view-only sharing session={} cause=\"{}\"",
                     session.id(),
                     silent.getMessage());
-            return Optional.of("the app is busy just now; try again in a moment");
+            return Optional.of("the app is busy; try again in a moment");
         }
     }
 
@@ -110,7 +110,7 @@ final class SessionSharing {
         } catch (IOException full) {
             agentParts.disk().failed(full);
             log.warn(
-                    "who may use a session isn't written down, a restart forgets it session={} cause={}",
+                    "could not save the session's sharing settings, they" + " will be lost on restart session={} cause={}",
                     id,
                     full.toString());
         } finally {

@@ -81,7 +81,7 @@ final class SessionStart {
 
     private static final String ACCESS_TOKEN_VARIABLE = "CARREL_OIDC_ACCESS_TOKEN_FILE";
 
-    private static final String NOTHING_LISTENED = "nothing listened";
+    private static final String NOTHING_LISTENED = "the app is not listening for connections";
     private static final Set<String> NOBODY_LISTENS = Set.of("Connection refused", "No such file or directory");
 
     private final AgentParts agentParts;
@@ -112,7 +112,7 @@ final class SessionStart {
             agentParts.failpoint().at("before intent");
             KindDriver driver = Optional.ofNullable(agentParts.kinds().get(session.kind()))
                     .orElseThrow(() -> new LaunchException(
-                            "apps of the kind " + session.kind() + " can't run on " + session.node()));
+                            "apps of kind " + session.kind() + " cannot run on " + session.node()));
             Launcher launcher = agentParts.launcher(app);
             if (!isFetched(id, app, launcher)) return;
             if (driver.keepsFiles(app)) {
@@ -158,19 +158,19 @@ final class SessionStart {
             agentParts.failpoint().at("after handle");
             agentParts.reports().tell(new NodeEvent.Launched(id, agentParts.workload(handle, endpoint)));
         } catch (LaunchException e) {
-            notLaunched(session, "it could not be launched: " + e.getMessage());
+            notLaunched(session, "could not launch the session: " + e.getMessage());
         } catch (ClosedByInterruptException e) {
-            throw new InterruptedException("the agent closes");
+            throw new InterruptedException("the agent is shutting down");
         } catch (IOException e) {
             agentParts.disk().failed(e);
             notLaunched(
-                    session, agentParts.disk().obstacle().orElse("its record could not be written: " + e.getMessage()));
+                    session, agentParts.disk().obstacle().orElse("could not write the session record: " + e.getMessage()));
         } catch (IllegalArgumentException e) {
             // the kind's word for "this app can't be planned": a directory without an app in it, for example
-            notLaunched(session, "the app " + session.app() + " can't be launched: " + e.getMessage());
+            notLaunched(session, "could not launch the app " + session.app() + ": " + e.getMessage());
         } catch (RuntimeException e) {
-            log.error("launch failed session={} app={}", id, session.app(), e);
-            notLaunched(session, "the app " + session.app() + " can't be launched: " + e.getMessage());
+            log.error("unexpected error while launching session session={} app={}", id, session.app(), e);
+            notLaunched(session, "could not launch the app " + session.app() + ": " + e.getMessage());
         }
     }
 
@@ -263,10 +263,10 @@ final class SessionStart {
             agentParts.disk().works();
             agentParts.failpoint().at("after claim");
         } catch (ClosedByInterruptException e) {
-            throw new InterruptedException("the agent closes");
+            throw new InterruptedException("the agent is shutting down");
         } catch (IOException e) {
             agentParts.disk().failed(e);
-            String cause = agentParts.disk().obstacle().orElse("its record could not be written: " + e.getMessage());
+            String cause = agentParts.disk().obstacle().orElse("could not write the session record: " + e.getMessage());
             agentParts.reports().tell(new NodeEvent.NeverAnswered(id, new End.Failed(cause, List.of())));
             return;
         }
@@ -287,7 +287,7 @@ final class SessionStart {
 
     private SessionRuntime runtime(SessionId id) {
         return Optional.ofNullable(agentParts.runtimes().get(id))
-                .orElseThrow(() -> new IllegalStateException("no record of " + id));
+                .orElseThrow(() -> new IllegalStateException("no record found for session " + id));
     }
 
     /// Asks until it answers as its kind wants it to, its process ends, or the deadline has passed.
@@ -296,7 +296,7 @@ final class SessionStart {
         SessionRecord record = runtime(id).record();
         Instant deadline = session.state() instanceof Starting starting ? starting.deadline() : Instant.MIN;
         long began = System.nanoTime();
-        String last = "it did not answer";
+        String last = "the app did not respond";
         while (isStarting(id)) {
             Life life = agentParts.look(workload.handle());
             if (!goesOn(life)) {
@@ -318,7 +318,7 @@ final class SessionStart {
             if (attempt instanceof Attempt.Wrong(var why)) last = why;
             // what an attempt cut short by the deadline would have shown, nobody knows: the one before it counts
             if (!agentParts.time().instant().isBefore(deadline)) {
-                String cause = "not ready in " + record.startTimeout().toSeconds() + " s: " + last;
+                String cause = "the app was not ready within " + record.startTimeout().toSeconds() + " s: " + last;
                 agentParts
                         .reports()
                         .tell(new NodeEvent.NeverAnswered(id, new End.Failed(cause, agentParts.lastLines(id))));
@@ -368,10 +368,10 @@ final class SessionStart {
             return switch (listener(workload.handle(), port)) {
                 case WORKLOAD -> ask(workload, record, most);
                 case NOBODY -> new Attempt.Wrong(NOTHING_LISTENED);
-                case STRANGER -> new Attempt.Wrong("the port " + port.port() + " is held by another program");
+                case STRANGER -> new Attempt.Wrong("port " + port.port() + " is in use by another process");
             };
         } catch (IOException e) {
-            return new Attempt.Wrong("whose the port " + port.port() + " is can't be seen: " + e.getMessage());
+            return new Attempt.Wrong("could not determine which process is using port " + port.port() + ": " + e.getMessage());
         }
     }
 
@@ -384,10 +384,10 @@ final class SessionStart {
                     return asked.get(LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
                 } catch (TimeoutException e) {
                     boolean alive = goesOn(agentParts.look(workload.handle()));
-                    if (!alive || !isStarting(record.id())) return new Attempt.Wrong("it ended while it was asked");
+                    if (!alive || !isStarting(record.id())) return new Attempt.Wrong("the app stopped during the readiness check");
                     if (System.nanoTime() <= patience) continue;
                     if (most.compareTo(TELLING) < 0) return new Attempt.CutShort();
-                    return new Attempt.Wrong("it took a connection and did not answer in " + most.toSeconds() + " s");
+                    return new Attempt.Wrong("the app accepted a connection but did not respond within " + most.toSeconds() + " s");
                 }
             }
         } catch (ExecutionException e) {
@@ -412,12 +412,12 @@ final class SessionStart {
                 if (refusal.isPresent()) yield new Attempt.Refused(refusal.get());
                 yield status >= from && status <= to
                         ? new Attempt.Fine()
-                        : new Attempt.Wrong("it answered with status " + status);
+                        : new Attempt.Wrong("the app responded with HTTP status " + status);
             }
             case Probe.Greeting(var begins, var bytes) ->
                 ReadinessProbe.greeting(workload.endpoint(), bytes).startsWith(begins)
                         ? new Attempt.Fine()
-                        : new Attempt.Wrong("it greeted with something else than " + begins);
+                        : new Attempt.Wrong("the app's greeting did not start with " + begins);
         };
     }
 
@@ -435,7 +435,7 @@ final class SessionStart {
     }
 
     private void notLaunched(Session session, String cause) throws InterruptedException {
-        log.warn("session not launched session={} app={} cause={}", session.id(), session.app(), cause);
+        log.warn("could not launch session session={} app={} cause={}", session.id(), session.app(), cause);
         agentParts
                 .reports()
                 .tell(new NodeEvent.NotLaunched(

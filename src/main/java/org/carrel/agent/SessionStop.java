@@ -84,7 +84,7 @@ final class SessionStop {
         if (isAlive(workload.handle())) {
             signal(workload.handle(), Signal.KILL);
             if (!endsWithin(KILL_PATIENCE, workload.handle())) {
-                log.error("session can't be killed session={} handle={}", id, workload.handle());
+                log.error("could not kill session session={} handle={}", id, workload.handle());
                 return false;
             }
         }
@@ -97,9 +97,9 @@ final class SessionStop {
         for (int round = 1; round <= ROUNDS_MOST; round++) {
             if (!ends(id, workload, Optional.of(sessionRuntime), false)) return false;
             if (!isWoken(workload.handle(), sessionRuntime)) return true;
-            log.info("session was woken while it was being stopped session={} round={}", id, round);
+            log.info("session resumed while it was being stopped session={} round={}", id, round);
         }
-        log.warn("workload is woken again and again, not by us: it is left alone session={}", id);
+        log.warn("workload keeps being resumed from outside Carrel, leaving it running session={}", id);
         return true;
     }
 
@@ -167,7 +167,7 @@ final class SessionStop {
 
     /// A launch that came too late.
     void discard(SessionId id, Workload workload) throws InterruptedException {
-        log.warn("late launch discarded session={}", id);
+        log.warn("killing a workload that launched too late session={}", id);
         signal(workload.handle(), Signal.KILL);
         endsWithin(KILL_PATIENCE, workload.handle());
         clean(id, workload.handle());
@@ -191,7 +191,7 @@ final class SessionStop {
             } catch (IOException e) {
                 boolean last = failures == FORGET_MOST;
                 if (last || failures == 1)
-                    log.warn("session not forgotten session={} again={} cause={}", id, !last, e.toString());
+                    log.warn("could not delete the files of an ended session session={} again={} cause={}", id, !last, e.toString());
                 if (last) return;
             }
             Thread.sleep(RestartBackoff.pause(failures));
@@ -216,7 +216,7 @@ final class SessionStop {
             try {
                 ReadinessProbe.ask("POST", record.endpoint(), path, agentParts.inject(record));
             } catch (IOException e) {
-                log.info("polite stop not taken session={} cause={}", record.id(), e.toString());
+                log.info("graceful stop request failed session={} cause={}", record.id(), e.toString());
             }
         });
         if (!asking.join(patience.compareTo(STEP_MOST) < 0 ? patience : STEP_MOST)) asking.interrupt();
@@ -227,7 +227,7 @@ final class SessionStop {
             Optional<Launcher> launcher = agentParts.launcher(handle);
             if (launcher.isPresent()) launcher.get().signal(handle, signal);
         } catch (IOException e) {
-            log.warn("signal not sent signal={} handle={} cause={}", signal, handle, e.toString());
+            log.warn("could not send signal signal={} handle={} cause={}", signal, handle, e.toString());
         }
     }
 
@@ -265,7 +265,7 @@ final class SessionStop {
             Optional<Launcher> launcher = agentParts.launcher(handle);
             if (launcher.isPresent()) launcher.get().clean(id, handle);
         } catch (IOException e) {
-            log.warn("session not cleaned session={} cause={}", id, e.toString());
+            log.warn("could not clean up session session={} cause={}", id, e.toString());
         }
     }
 
@@ -277,9 +277,9 @@ final class SessionStop {
             for (Path file : files) Files.deleteIfExists(file);
             Files.deleteIfExists(directory);
         } catch (NotDirectoryException e) {
-            log.warn("no directory for sockets session={} path={}", id, directory);
+            log.warn("socket directory path is not a directory session={} path={}", id, directory);
         } catch (IOException e) {
-            log.warn("socket not removed session={} cause={}", id, e.toString());
+            log.warn("could not remove socket session={} cause={}", id, e.toString());
         }
     }
 }

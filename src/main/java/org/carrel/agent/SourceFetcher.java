@@ -116,16 +116,16 @@ final class SourceFetcher {
     /// @return why it failed
     Optional<String> fetch(App app, Source source, Path target, List<Path> unneeded, Consumer<String> told)
             throws InterruptedException {
-        log.info("fetch begins app={} from={} revision={}", app.id(), source.address(), source.revision());
-        told.accept("its files are being fetched");
+        log.info("downloading app files app={} from={} revision={}", app.id(), source.address(), source.revision());
+        told.accept("downloading the app's files");
         Optional<String> failure;
         try (Errand errand = errands.begin((id, endpoint) -> spec(id, endpoint, app, source, target, unneeded))) {
             failure = follow(errand, told);
         } catch (LaunchException | IOException broken) {
             failure = Optional.of(String.valueOf(broken.getMessage()));
         }
-        if (failure.isPresent()) log.warn("not fetched app={} cause=\"{}\"", app.id(), failure.get());
-        else log.info("fetched app={} directory={}", app.id(), target);
+        if (failure.isPresent()) log.warn("could not download app files app={} cause=\"{}\"", app.id(), failure.get());
+        else log.info("app files downloaded app={} directory={}", app.id(), target);
         return failure;
     }
 
@@ -159,8 +159,8 @@ final class SourceFetcher {
         long began = System.nanoTime();
         while (errand.life() instanceof Life.Alive) {
             if (System.nanoTime() - began > MOST.toNanos())
-                return Optional.of("it took more than " + MOST.toMinutes() + " min; last: " + said(errand));
-            told.accept("its files are being fetched: " + said(errand));
+                return Optional.of("the download timed out after " + MOST.toMinutes() + " min; last output: " + said(errand));
+            told.accept("downloading the app's files: " + said(errand));
             Thread.sleep(LOOK_EVERY);
         }
         return errand.life() instanceof Life.Exited(var status) && status == 0
@@ -202,17 +202,17 @@ final class SourceFetcher {
                 .lines()
                 .filter(line -> !line.isBlank())
                 .toList();
-        return lines.isEmpty() ? List.of("it has begun") : lines;
+        return lines.isEmpty() ? List.of("no output yet") : lines;
     }
 
     private static final String SCRIPT = script();
 
     private static String script() {
         try (InputStream file = SourceFetcher.class.getResourceAsStream("/source/fetch")) {
-            if (file == null) throw new IOException("not there");
+            if (file == null) throw new IOException("resource not found");
             return new String(file.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException broken) {
-            throw new UncheckedIOException("the program's own script can't be read", broken);
+            throw new UncheckedIOException("could not read Carrel's built-in download script", broken);
         }
     }
 }

@@ -129,8 +129,8 @@ final class WarmKeeper implements Troubles, AutoCloseable {
             if (!setback.why().isEmpty())
                 all.add(new Trouble(
                         "warm",
-                        "no session of " + app + " can be kept warm: " + setback.why(),
-                        "start one yourself and look at its log; let it write elsewhere than into its directory"));
+                        "could not keep warm sessions of " + app + ": " + setback.why(),
+                        "start a session of the app and check its log; make" + " sure the app does not write to its own directory"));
         });
         return all.stream().limit(Troubles.MOST).toList();
     }
@@ -143,7 +143,7 @@ final class WarmKeeper implements Troubles, AutoCloseable {
                 try {
                     any = look(node, wanted);
                 } catch (RuntimeException broken) {
-                    log.error("warm sessions could not be looked after", broken);
+                    log.error("could not check warm sessions", broken);
                 }
                 Thread.sleep(any ? LOOK_EVERY : cadence.pause(REST));
             }
@@ -251,7 +251,7 @@ final class WarmKeeper implements Troubles, AutoCloseable {
     /// An app that writes into its own directory would otherwise begin and end without rest, or never begin.
     private void restless(AppId app) {
         int failures = failures(app) + 1;
-        String why = failures < RESTLESS ? "" : "the files in its directory keep changing";
+        String why = failures < RESTLESS ? "" : "the files in the app's directory keep changing";
         later(app, RestartBackoff.pause(failures), failures, why);
     }
 
@@ -277,8 +277,8 @@ final class WarmKeeper implements Troubles, AutoCloseable {
             }
             case Begun.Full _, Begun.Draining _ -> later(app.id(), FULL, 0, "");
             case Begun.Impossible(var why) -> failed(app.id(), why);
-            case Begun.Limited limited -> throw new IllegalStateException("an agent limits nobody: " + limited);
-            case Begun.Waiting waiting -> throw new IllegalStateException("an agent lets nobody wait: " + waiting);
+            case Begun.Limited limited -> throw new IllegalStateException("unexpected quota response from the agent: " + limited);
+            case Begun.Waiting waiting -> throw new IllegalStateException("unexpected waiting response from the agent: " + waiting);
         }
         return false;
     }
@@ -313,7 +313,7 @@ final class WarmKeeper implements Troubles, AutoCloseable {
 
     private void failed(AppId app, String why) {
         int failures = failures(app) + 1;
-        log.warn("no warm session app={} failures={} because=\"{}\"", app, failures, why);
+        log.warn("could not start warm session app={} failures={} because=\"{}\"", app, failures, why);
         later(app, RestartBackoff.pause(failures), failures, why);
     }
 

@@ -168,7 +168,7 @@ public final class ApiClient {
 
     private static byte[] readAll(InputStream body) throws IOException {
         byte[] bytes = body.readNBytes(MAX_ANSWER + 1);
-        if (bytes.length > MAX_ANSWER) throw new IOException("the answer is longer than " + MAX_ANSWER + " bytes");
+        if (bytes.length > MAX_ANSWER) throw new IOException("the response is larger than " + MAX_ANSWER + " bytes");
         return bytes;
     }
 }

@@ -29,24 +29,24 @@ final class ChunkedBody extends InputStream {
         if (left == 0) nextChunk();
         if (done) return -1;
         int count = in.read(into, offset, (int) Math.min(length, left));
-        if (count < 0) throw new EOFException("the answer broke off");
+        if (count < 0) throw new EOFException("the response ended unexpectedly");
         left -= count;
         return count;
     }
 
     private void nextChunk() throws IOException {
         if (done) return;
-        if (begun && !HttpExchange.line(in, maxLine).isEmpty()) throw new IOException("a malformed chunk");
+        if (begun && !HttpExchange.line(in, maxLine).isEmpty()) throw new IOException("the response contains a malformed chunk");
         begun = true;
         String line = HttpExchange.line(in, maxLine);
         int semicolon = line.indexOf(';');
         String size = (semicolon < 0 ? line : line.substring(0, semicolon)).trim();
-        if (!size.matches("[0-9a-fA-F]{1,12}")) throw new IOException("a malformed chunk");
+        if (!size.matches("[0-9a-fA-F]{1,12}")) throw new IOException("the response contains a malformed chunk");
         left = Long.parseLong(size, 16);
         if (left > 0) return;
         done = true;
         int trailers = 0;
         while (!HttpExchange.line(in, maxLine).isEmpty())
-            if (++trailers > 100) throw new IOException("too many trailers");
+            if (++trailers > 100) throw new IOException("the response has too many trailers");
     }
 }

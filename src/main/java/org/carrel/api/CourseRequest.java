@@ -59,8 +59,8 @@ public record CourseRequest(
 
     /// @throws IllegalArgumentException with a sentence, when it makes no sense
     public Course course(String id) {
-        require(isName(title), "title: must be a line of 1 to " + NAME_MOST + " characters");
-        require(minutes <= MINUTES_MOST, "a meeting lasts 12 hours at most");
+        require(isName(title), "title: must be a single line of 1 to " + NAME_MOST + " characters");
+        require(minutes <= MINUTES_MOST, "a meeting can last at most 12 hours");
         return new Course(
                 id,
                 title.strip(),
@@ -77,11 +77,11 @@ public record CourseRequest(
             LocalDateTime local = LocalDateTime.parse(String.valueOf(begins));
             require(
                     local.getYear() >= 2000 && local.getYear() < 3000,
-                    "begins: the year " + local.getYear() + " is hardly meant");
+                    "begins: the year " + local.getYear() + " is out of range");
             return local.atZone(ZoneId.of(String.valueOf(zone)));
         } catch (DateTimeException unread) {
             throw new IllegalArgumentException(
-                    "begins and zone: must be such as 2026-10-05T09:00 and Europe/Paris", unread);
+                    "begins and zone: must be a local time and a time" + " zone, such as 2026-10-05T09:00 and Europe/Paris", unread);
         }
     }
 
@@ -89,7 +89,7 @@ public record CourseRequest(
         if (names == null) return List.of();
         require(
                 names.size() <= most && names.stream().allMatch(CourseRequest::isName),
-                field + ": must be at most " + most + " names");
+                field + ": must be a list of at most " + most + " valid names");
         return names;
     }
 

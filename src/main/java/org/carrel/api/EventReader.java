@@ -38,7 +38,7 @@ public final class EventReader implements Closeable {
             } else if (text.startsWith("data:")) {
                 if (!data.isEmpty()) data.append('\n');
                 data.append(value(text, 5));
-                if (data.length() > MAX_LINE) throw new IOException("an event is too long");
+                if (data.length() > MAX_LINE) throw new IOException("an event from the server is too long");
             }
         }
     }

@@ -152,7 +152,7 @@ public final class HttpExchange implements Closeable {
         head.append("Host: ").append(authority).append("\r\nConnection: close\r\n");
         for (String field : fields) {
             if (field.indexOf('\r') >= 0 || field.indexOf('\n') >= 0)
-                throw new IllegalArgumentException("a header may not hold a line end");
+                throw new IllegalArgumentException("a header must not contain a line break");
             head.append(field).append("\r\n");
         }
         boolean isTyped = fields.stream().anyMatch(field -> field.startsWith("Content-Type:"));
@@ -217,11 +217,11 @@ public final class HttpExchange implements Closeable {
             headers.clear();
             String[] parts = line().split(" ", 3);
             if (parts.length < 2 || !parts[0].startsWith("HTTP/1.") || !parts[1].matches("[1-5][0-9][0-9]"))
-                throw new IOException("what answered doesn't speak HTTP");
+                throw new IOException("the server's response is not HTTP");
             status = Integer.parseInt(parts[1]);
             for (String line = line(); !line.isEmpty(); line = line()) {
                 int colon = line.indexOf(':');
-                if (colon <= 0 || headers.size() >= MAX_HEADERS) throw new IOException("a malformed answer");
+                if (colon <= 0 || headers.size() >= MAX_HEADERS) throw new IOException("the server's response is malformed");
                 headers.put(
                         line.substring(0, colon).toLowerCase(Locale.ROOT),
                         line.substring(colon + 1).trim());
@@ -234,7 +234,7 @@ public final class HttpExchange implements Closeable {
         if ("chunked".equalsIgnoreCase(headers.get("transfer-encoding"))) return new ChunkedBody(in, MAX_LINE);
         String length = headers.get("content-length");
         if (length == null) return in; // until the server closes
-        if (!length.matches("[0-9]{1,15}")) throw new IOException("a malformed answer");
+        if (!length.matches("[0-9]{1,15}")) throw new IOException("the server's response is malformed");
         return new FixedBody(in, Long.parseLong(length));
     }
 
@@ -246,8 +246,8 @@ public final class HttpExchange implements Closeable {
     static String line(InputStream in, int most) throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream(128);
         for (int b = in.read(); b != '\n'; b = in.read()) {
-            if (b < 0) throw new EOFException("the server closed the connection before it had answered");
-            if (line.size() >= most) throw new IOException("a line of the answer is too long");
+            if (b < 0) throw new EOFException("the server closed the connection before responding");
+            if (line.size() >= most) throw new IOException("a line in the response is too long");
             line.write(b);
         }
         String text = line.toString(StandardCharsets.UTF_8);
@@ -275,7 +275,7 @@ public final class HttpExchange implements Closeable {
             if (length == 0) return 0;
             if (left == 0) return -1;
             int count = in.read(into, offset, (int) Math.min(length, left));
-            if (count < 0) throw new EOFException("the answer broke off");
+            if (count < 0) throw new EOFException("the response ended unexpectedly");
             left -= count;
             return count;
         }

@@ -67,20 +67,20 @@ public final class Json {
     /// Reads a request body.
     /// @throws BadJson with a sentence for the sender, which names the field
     public static <T> T read(byte[] body, Class<T> type) throws BadJson {
-        if (body.length > MAX_REQUEST_BYTES) throw new BadJson("the body is longer than " + MAX_REQUEST_BYTES);
+        if (body.length > MAX_REQUEST_BYTES) throw new BadJson("the request body is larger than " + MAX_REQUEST_BYTES + " bytes");
         try {
             T value = STRICT.readValue(body, type);
-            if (value == null) throw new BadJson("the body must be a JSON object, not null");
+            if (value == null) throw new BadJson("the request body must be a JSON object, not null");
             return value;
         } catch (UnrecognizedPropertyException unknown) {
-            throw new BadJson("unknown field \"" + shown(unknown.getPropertyName()) + "\"; known: "
+            throw new BadJson("unknown field \"" + shown(unknown.getPropertyName()) + "\"; valid fields: "
                     + names(unknown.getKnownPropertyIds()));
         } catch (MismatchedInputException mismatch) {
             if (mismatch.getPath().isEmpty() && isTrailing(mismatch))
-                throw new BadJson("something stands behind the JSON value");
+                throw new BadJson("unexpected content after the JSON value");
             throw new BadJson(place(mismatch) + "has the wrong type" + wanted(mismatch));
         } catch (JsonProcessingException malformed) {
-            throw new BadJson("not well-formed JSON" + where(malformed) + ": " + shown(malformed.getOriginalMessage()));
+            throw new BadJson("invalid JSON" + where(malformed) + ": " + shown(malformed.getOriginalMessage()));
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible); // from memory
         }
@@ -111,7 +111,7 @@ public final class Json {
         try {
             return LENIENT.writeValueAsBytes(value);
         } catch (JsonProcessingException bug) {
-            throw new IllegalStateException("can't be written as JSON: " + value.getClass(), bug);
+            throw new IllegalStateException("could not serialize to JSON: " + value.getClass(), bug);
         }
     }
 
@@ -120,7 +120,7 @@ public final class Json {
         try {
             return LENIENT.writeValueAsString(value);
         } catch (JsonProcessingException bug) {
-            throw new IllegalStateException("can't be written as JSON: " + value.getClass(), bug);
+            throw new IllegalStateException("could not serialize to JSON: " + value.getClass(), bug);
         }
     }
 
@@ -129,7 +129,7 @@ public final class Json {
         try {
             return LENIENT.writerWithDefaultPrettyPrinter().writeValueAsString(value);
         } catch (JsonProcessingException bug) {
-            throw new IllegalStateException("can't be written as JSON: " + value.getClass(), bug);
+            throw new IllegalStateException("could not serialize to JSON: " + value.getClass(), bug);
         }
     }
 
@@ -179,17 +179,17 @@ public final class Json {
         String path = wrong.getPath().stream()
                 .map(step -> step.getFieldName() != null ? step.getFieldName() : "[" + step.getIndex() + "]")
                 .collect(Collectors.joining("."));
-        return path.isEmpty() ? "the body " : "field \"" + shown(path) + "\" ";
+        return path.isEmpty() ? "the request body " : "field \"" + shown(path) + "\" ";
     }
 
     private static String wanted(MismatchedInputException mismatch) {
         Class<?> type = mismatch.getTargetType();
         if (type == null) return "";
-        if (type == String.class) return "; a text is wanted";
+        if (type == String.class) return "; expected a string";
         if (type == Long.class || type == Integer.class || type == long.class || type == int.class)
-            return "; a whole number is wanted";
-        if (Collection.class.isAssignableFrom(type)) return "; a list is wanted";
-        if (type.isRecord()) return "; an object is wanted";
+            return "; expected an integer";
+        if (Collection.class.isAssignableFrom(type)) return "; expected a list";
+        if (type.isRecord()) return "; expected an object";
         return "";
     }
 

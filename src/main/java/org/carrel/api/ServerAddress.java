@@ -66,7 +66,7 @@ public sealed interface ServerAddress {
         try {
             uri = new URI(url);
         } catch (URISyntaxException bad) {
-            throw new IllegalArgumentException("not an address: \"" + url + "\": " + bad.getReason(), bad);
+            throw new IllegalArgumentException("invalid server address \"" + url + "\": " + bad.getReason(), bad);
         }
         boolean tls = "https".equalsIgnoreCase(uri.getScheme());
         boolean plain = "http".equalsIgnoreCase(uri.getScheme());
@@ -77,7 +77,7 @@ public sealed interface ServerAddress {
                 || uri.getRawQuery() != null
                 || path != null && !path.isEmpty() && !path.equals("/"))
             throw new IllegalArgumentException(
-                    "not an address like http://localhost:8080 or https://r.lab.example: \"" + url + "\"");
+                    "the server address must be a URL such as" + " http://localhost:8080 or https://r.lab.example, not \"" + url + "\"");
         int port = uri.getPort() < 0 ? (tls ? 443 : 80) : uri.getPort();
         return new Web(tls, uri.getHost(), port);
     }

@@ -72,11 +72,11 @@ public final class TextFile {
     }
 
     private static byte[] bytes(Path file, int most) throws IOException {
-        if (Files.isDirectory(file)) throw new UnfitException(file, 0, "is a directory; name a file in it");
+        if (Files.isDirectory(file)) throw new UnfitException(file, 0, "is a directory; specify a file");
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(most + 1);
             if (bytes.length > most) throw new UnfitException(file, 0, "is larger than " + size(most));
-            if (isWide(bytes)) throw new UnfitException(file, 0, "is text in UTF-16 (\"Unicode\"); save it as UTF-8");
+            if (isWide(bytes)) throw new UnfitException(file, 0, "is encoded as UTF-16 (\"Unicode\"); save the file as UTF-8");
             return bytes;
         }
     }
@@ -104,7 +104,7 @@ public final class TextFile {
                 .chars()
                 .filter(each -> each == '\n')
                 .count();
-        throw new UnfitException(file, (int) before + 1, "is not text in UTF-8; save the file as UTF-8");
+        throw new UnfitException(file, (int) before + 1, "is not valid UTF-8; save the file as UTF-8");
     }
 
     private static String size(int bytes) {

@@ -42,16 +42,16 @@ final class TimedInput extends InputStream {
             int count = channel.read(buffer);
             if (count != 0) return count;
             long left = (deadline - System.nanoTime()) / 1_000_000;
-            if (left <= 0) throw new SocketTimeoutException("no answer in " + silence.toSeconds() + " s");
+            if (left <= 0) throw new SocketTimeoutException("no response within " + silence.toSeconds() + " s");
             try {
                 selector.select(left);
             } catch (ClosedSelectorException closed) {
-                throw new IOException("closed while it was read", closed);
+                throw new IOException("the connection was closed while reading the response", closed);
             }
             selector.selectedKeys().clear();
             if (Thread.interrupted()) {
                 Thread.currentThread().interrupt();
-                throw new IOException("interrupted while waiting for an answer");
+                throw new IOException("interrupted while waiting for a response");
             }
         }
     }

@@ -53,7 +53,7 @@ public final class CourseBook implements SharedCourses {
             List<Revision> kept = List.of(Json.readAnswer(Files.readAllBytes(file), Revision[].class));
             book.hold(kept, courses(kept));
         } catch (IOException | IllegalArgumentException broken) {
-            log.warn("the courses can't be read and are left out file={}", file, broken);
+            log.warn("could not read the courses file, ignoring it file={}", file, broken);
         }
         return book;
     }
@@ -67,7 +67,7 @@ public final class CourseBook implements SharedCourses {
         synchronized (writing) {
             Require.require(
                     courses.stream().filter(it -> !it.id().equals(course.id())).count() < MOST,
-                    "there are " + MOST + " courses already; delete one that is over");
+                    "the limit of " + MOST + " courses has been reached; delete a course that has ended");
             keep(new Revision(course.id(), nextTime(), CourseRequest.of(course)));
         }
     }
@@ -82,7 +82,7 @@ public final class CourseBook implements SharedCourses {
         try {
             learn(List.of(revision));
         } catch (IOException disk) {
-            throw WriteFault.unwritten("the course stays as it was, since nothing can be written down", disk);
+            throw WriteFault.unwritten("could not save the changes to the course", disk);
         }
     }
 

@@ -22,7 +22,7 @@ final class BytePipe implements AutoCloseable {
         int done = 0;
         while (done < length) {
             while (size == CAPACITY && !closed) await(0);
-            if (closed) throw new IOException("the other side has ended the transfer");
+            if (closed) throw new IOException("the receiver closed the transfer");
             int at = (first + size) % CAPACITY;
             int now = Math.min(length - done, Math.min(CAPACITY - size, CAPACITY - at));
             System.arraycopy(bytes, offset + done, ring, at, now);
@@ -57,7 +57,7 @@ final class BytePipe implements AutoCloseable {
             wait(millis);
         } catch (InterruptedException givenUp) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("it was given up");
+            throw new InterruptedIOException("the transfer was canceled");
         }
     }
 

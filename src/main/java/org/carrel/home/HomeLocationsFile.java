@@ -41,7 +41,7 @@ final class HomeLocationsFile {
         Optional<NodeName> node = Optional.empty();
         try {
             if (Files.size(file) > BYTES_MOST)
-                throw new IOException(file + " is larger than it ever is written; restore it, or move it away");
+                throw new IOException(file + " exceeds the size limit; restore the file from a backup, or move it out of the way");
         } catch (NoSuchFileException first) {
             return new Content(node, HomeLocations.EMPTY);
         }
@@ -55,9 +55,9 @@ final class HomeLocationsFile {
                     entries.put(
                             Owner.parse(words[1]),
                             new HomeLocations.Entry(new NodeName(words[2]), Long.parseLong(words[3])));
-                else if (!line.isEmpty()) throw new IllegalArgumentException("not such a line");
+                else if (!line.isEmpty()) throw new IllegalArgumentException("unrecognized line");
             } catch (IllegalArgumentException senseless) {
-                log.error("line of the homes passed over file={} line={}", file, number);
+                log.error("ignored an invalid line in the home locations file file={} line={}", file, number);
             }
         }
         return new Content(node, new HomeLocations(entries));

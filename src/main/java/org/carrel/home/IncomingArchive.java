@@ -61,7 +61,7 @@ final class IncomingArchive extends InputStream {
         if (whole.isEmpty()) return;
         isLast = true;
         if (!HexFormat.of().formatHex(sum.digest()).equals(whole.get()))
-            throw new IOException("what came is not what was sent; nothing was changed, try again");
+            throw new IOException("the received data does not match what was sent; nothing was changed, so try again");
     }
 
     /// To be asked before anything follows from the whole: the old home may have given up waiting meanwhile, and begun
@@ -79,7 +79,7 @@ final class IncomingArchive extends InputStream {
                 return from.piece(parcel, next);
             } catch (InterruptedException closing) {
                 Thread.currentThread().interrupt();
-                throw new InterruptedIOException("this node is closing");
+                throw new InterruptedIOException("this node is shutting down");
             } catch (IOException broken) {
                 if (tries == TRIES) throw broken;
             }

@@ -36,7 +36,7 @@ final class IncomingReplica implements AutoCloseable {
         } catch (IOException | RuntimeException broken) {
             if (failed.isEmpty()) failed = Optional.of(String.valueOf(broken.getMessage()));
         } catch (InterruptedException closing) {
-            failed = Optional.of("this node was closed");
+            failed = Optional.of("this node was shut down");
         } finally {
             in.close();
             out.close();
@@ -67,7 +67,7 @@ final class IncomingReplica implements AutoCloseable {
     /// Breaks it off, and waits until nothing touches the replica any more.
     /// @return false when that takes too long
     boolean end(Duration patience) throws InterruptedException {
-        fail("it was given up");
+        fail("the transfer was canceled");
         return receiver.join(patience);
     }
 

@@ -47,7 +47,7 @@ public final class LocalHomes implements Homes {
         Optional<NodeName> before = content.node().filter(name -> !name.equals(me) && !copied);
         if (before.isPresent()) {
             book = renamed(book, before.get(), me);
-            log.info("homes go with this node's new name from={} to={}", before.get(), me);
+            log.info("home locations updated to this node's new name from={} to={}", before.get(), me);
         }
         if (!content.node().equals(Optional.of(me)) || book != content.book()) file.write(me, book);
         return new LocalHomes(me, file, keepsFiles, book);
@@ -89,10 +89,10 @@ public final class LocalHomes implements Homes {
         NodeName to = leaving.get(user);
         if (to != null)
             return Optional.of(
-                    "the files of " + user + " are on their way to " + to + "; start it again when they are there");
+                    "the home directory of " + user + " is being moved to " + to + "; start the session again when the move has finished");
         return book.of(user)
                 .filter(home -> !home.equals(me))
-                .map(home -> "the files of " + user + " are on " + home + "; start it again, it will begin there");
+                .map(home -> "the home directory of " + user + " is on " + home + "; start the session again to run it on that server");
     }
 
     @Override
@@ -115,10 +115,10 @@ public final class LocalHomes implements Homes {
         if (book.of(user).isPresent()) return;
         if (book.entries().size() >= HomeLocations.MOST)
             log.error(
-                    "no room for another home, this user's files are nowhere in particular user={} most={}",
+                    "too many homes, could not record which node has this user's home user={} most={}",
                     user,
                     HomeLocations.MOST);
-        else if (put(book.with(user, entry))) log.info("home made user={} node={}", user, me);
+        else if (put(book.with(user, entry))) log.info("home created user={} node={}", user, me);
     }
 
     /// What another node knows.
@@ -128,7 +128,7 @@ public final class LocalHomes implements Homes {
         before.entries().forEach((user, entry) -> {
             NodeName now = book.of(user).orElseThrow();
             if (entry.node().equals(me) && !now.equals(me))
-                log.warn("home is elsewhere now user={} node={}; files that are here stay here", user, now);
+                log.warn("home is now on another node, keeping the files on this node user={} node={}", user, now);
         });
     }
 
@@ -184,7 +184,7 @@ public final class LocalHomes implements Homes {
         try {
             file.write(me, next);
         } catch (IOException full) {
-            log.error("homes can't be written, a restart would forget the last of them cause={}", full.toString());
+            log.error("could not save home locations, recent changes will be lost on restart cause={}", full.toString());
         }
         return true;
     }

@@ -65,11 +65,11 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
     public Answer<Move> fetch(Owner user, boolean withFiles) {
         Optional<NodeName> from = homes.book().of(user);
         if (from.filter(homes.me()::equals).isPresent())
-            return new Answer.Refused<>("the files of " + user + " are on " + homes.me() + " already");
+            return new Answer.Refused<>("the home directory of " + user + " is already on " + homes.me());
         List<String> inUse = withFilesOf(user);
         if (!inUse.isEmpty())
             return new Answer.Refused<>(
-                    "sessions of " + user + " work with the files: " + String.join(", ", inUse) + "; stop them first");
+                    "the home directory of " + user + " is in use by these sessions: " + String.join(", ", inUse) + "; stop them first");
         Move begun;
         synchronized (moves) {
             if (moves.values().stream()
@@ -77,7 +77,7 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
                             .count()
                     >= MOVES_AT_ONCE)
                 return new Answer.Refused<>(
-                        "several homes are being moved to " + homes.me() + "; wait for one of them");
+                        "too many homes are being moved to " + homes.me() + "; wait until a move has finished");
             Move present = moves.get(user);
             if (present != null && present.state() == Move.State.COPYING) return new Answer.Done<>(present);
             begun = new Move(user, from, homes.me(), Move.State.COPYING, 0, "", time.instant());
@@ -107,11 +107,11 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
             over(move, Move.State.DONE, bytes.get(), "");
         } catch (IOException | RuntimeException failed) {
             log.warn(
-                    "home not moved user={} to={} bytes={} cause={}", move.user(), move.to(), bytes, failed.toString());
+                    "could not move home user={} to={} bytes={} cause={}", move.user(), move.to(), bytes, failed.toString());
             over(move, Move.State.FAILED, bytes.get(), String.valueOf(failed.getMessage()));
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
-            over(move, Move.State.FAILED, bytes.get(), "this node was closed");
+            over(move, Move.State.FAILED, bytes.get(), "this node was shut down");
         }
     }
 
@@ -136,7 +136,7 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
         try {
             old.arrived(user, entry);
         } catch (IOException silent) {
-            log.warn("the old home was not told, its copy is not set aside user={} cause={}", user, silent.toString());
+            log.warn("could not notify the previous node of a home move, so" + " its old files were not set aside user={} cause={}", user, silent.toString());
         }
     }
 
@@ -170,24 +170,24 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
     @Override
     public Answer<String> open(Owner user, NodeName to) throws InterruptedException {
         if (homes.book().of(user).filter(homes.me()::equals).isEmpty())
-            return new Answer.Refused<>("the files of " + user + " are not on " + homes.me() + "; look at carrel home");
-        if (!homes.close(user, to)) return new Answer.Refused<>("the files of " + user + " are being moved already");
+            return new Answer.Refused<>("the home directory of " + user + " is not on " + homes.me() + "; run carrel home to see where it is");
+        if (!homes.close(user, to)) return new Answer.Refused<>("the home directory of " + user + " is already being moved");
         List<String> inUse = withFilesOf(user);
         if (!inUse.isEmpty()) {
             homes.reopen(user);
             return new Answer.Refused<>(
-                    "sessions of " + user + " work with the files: " + String.join(", ", inUse) + "; stop them first");
+                    "the home directory of " + user + " is in use by these sessions: " + String.join(", ", inUse) + "; stop them first");
         }
         String name = UUID.randomUUID().toString();
         homeArchives.put(name, HomeArchive.pack(user, to, files));
-        log.info("home leaves user={} to={}", user, to);
+        log.info("sending home to another node user={} to={}", user, to);
         return new Answer.Done<>(name);
     }
 
     @Override
     public Piece piece(String parcel, long number) throws IOException, InterruptedException {
         HomeArchive known = homeArchives.get(parcel);
-        if (known == null) throw new IOException("there is no such parcel here any more; begin again");
+        if (known == null) throw new IOException("the home archive no longer exists on this node; start the move again");
         return known.piece(number);
     }
 
@@ -201,7 +201,7 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
     private void giveUpAbandoned() {
         homeArchives.forEach((name, parcel) -> {
             if (parcel.silence().compareTo(ABANDONED) < 0) return;
-            log.warn("home stays, nobody took it any more user={} to={}", parcel.user(), parcel.to());
+            log.warn("home move canceled because the receiving node stopped reading user={} to={}", parcel.user(), parcel.to());
             end(parcel.user());
         });
     }

@@ -84,9 +84,9 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
             FileStore store = Files.getFileStore(disk);
             return store.getUsableSpace() >= store.getTotalSpace() / 100 * limits.freePercent()
                     ? Optional.empty()
-                    : Optional.of("less than " + limits.freePercent() + " % of its disk are free");
+                    : Optional.of("less than " + limits.freePercent() + "% of the node's disk space is free");
         } catch (IOException unknown) {
-            return Optional.of("how much of its disk is free can't be told");
+            return Optional.of("could not determine the node's free disk space");
         }
     }
 
@@ -111,18 +111,18 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
         Optional<NodeName> home = homes.book().of(user);
         Optional<NodeName> sender = name(from);
         if (rest && !home.equals(Optional.of(homes.me())))
-            return Optional.of("the files of " + user + " are not on " + homes.me());
+            return Optional.of("the home directory of " + user + " is not on " + homes.me());
         boolean isTheirs = rest
                 ? list.restored().stream()
                         .anyMatch(one -> one.user().equals(user) && sender.equals(Optional.of(one.home())))
                 : sender.isPresent() && sender.equals(home);
-        if (!isTheirs) return Optional.of("as far as is known here, the files of " + user + " are not on that machine");
+        if (!isTheirs) return Optional.of("according to the receiving node, the home directory of " + user + " is not on the sending node");
         if (transfers.values().stream().anyMatch(one -> one.user().equals(user)))
-            return Optional.of("the files of " + user + " are being copied already");
-        if (transfers.size() >= TRANSFERS_MOST) return Optional.of("several homes are being copied there already");
+            return Optional.of("the home directory of " + user + " is already being copied");
+        if (transfers.size() >= TRANSFERS_MOST) return Optional.of("too many homes are already being copied to the node");
         return obstacle()
                 .or(() ->
-                        list.hasRoomFor(user) ? Optional.empty() : Optional.of("it keeps as many replicas as it can"));
+                        list.hasRoomFor(user) ? Optional.empty() : Optional.of("the node already stores the maximum number of replicas"));
     }
 
     private Optional<NodeName> name(NodeId node) {
@@ -139,7 +139,7 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
             String missing = files.receive(user, limits.bytesPerSecond(), from, to);
             list.put(new Replica(user, home, began, missing));
             log.info(
-                    "replica made user={} home={} took_ms={} missing=\"{}\"",
+                    "home replica written user={} home={} took_ms={} missing=\"{}\"",
                     user,
                     home,
                     Duration.between(began, time.instant()).toMillis(),
@@ -156,7 +156,7 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
                     user,
                     old,
                     isAnything ? Optional.of(new Returned(user, old, time.instant(), directory)) : Optional.empty());
-            log.info("files of the old home came user={} from={} differ={}", user, old, isAnything);
+            log.info("received files from the user's previous home user={} from={} differ={}", user, old, isAnything);
         });
     }
 
@@ -183,7 +183,7 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
 
     private IncomingReplica known(String transfer) throws IOException {
         IncomingReplica known = transfers.get(transfer);
-        if (known == null) throw new IOException("there is no such transfer here any more");
+        if (known == null) throw new IOException("the transfer no longer exists on this node");
         return known;
     }
 
@@ -192,7 +192,7 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
     @Override
     public Answer<Replica> restore(Owner user) throws IOException, InterruptedException {
         // a second click would set aside what the first one has restored
-        if (!restoring.add(user)) return new Answer.Refused<>("the copy is becoming the home; try again in a minute");
+        if (!restoring.add(user)) return new Answer.Refused<>("the home directory is being restored from its replica; try again in a minute");
         try {
             return restoreOnce(user);
         } finally {
@@ -204,18 +204,17 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
         Optional<NodeName> home = homes.book().of(user);
         Optional<Replica> replica = list.of(user);
         if (replica.isEmpty())
-            return new Answer.Refused<>("there is no copy of the files of " + user + " on " + homes.me());
+            return new Answer.Refused<>("the home directory of " + user + " has no replica on " + homes.me());
         if (home.equals(Optional.of(homes.me())))
-            return new Answer.Refused<>("the files of " + user + " are on " + homes.me() + " already");
+            return new Answer.Refused<>("the home directory of " + user + " is already on " + homes.me());
         if (home.map(views.current().others()::get)
                 .filter(other -> other.state() != OtherNode.State.UNREACHABLE)
                 .isPresent())
-            return new Answer.Refused<>("the files of " + user + " are on " + home.get()
-                    + ", which answers; to have them elsewhere: carrel home move");
+            return new Answer.Refused<>("the home directory of " + user + " is on " + home.get() + ", which is reachable; to move the home, use carrel home move");
         // one that was under way when the machine died would be waited for
         for (IncomingReplica one : transfers.values())
             if (one.user().equals(user) && !one.end(END_PATIENCE))
-                return new Answer.Refused<>("the copy was just being renewed; try again in a minute");
+                return new Answer.Refused<>("the replica is being updated; try again in a minute");
         files.restore(user);
         // from here on it is the home, whatever can be written down
         homes.restored(user);
@@ -250,7 +249,7 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
             if (!isHere && !isReplaced) continue;
             list.remove(replica.user());
             files.discard(replica.user());
-            log.info("replica discarded user={} home={}", replica.user(), replica.home());
+            log.info("home replica deleted user={} home={}", replica.user(), replica.home());
         }
     }
 

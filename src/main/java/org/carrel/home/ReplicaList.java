@@ -51,7 +51,7 @@ final class ReplicaList {
         try {
             Files.readAllLines(file).forEach(this::read);
         } catch (IOException unreadable) {
-            log.error("replicas are made anew, their list can't be read file={} cause={}", file, unreadable.toString());
+            log.error("could not read the list of home replicas, they will be created again file={} cause={}", file, unreadable.toString());
         }
     }
 
@@ -66,7 +66,7 @@ final class ReplicaList {
             else if (words[0].equals(RESTORED)) add(new Replica(user, home, at, rest));
             else replicas.put(user, new Replica(user, home, at, rest));
         } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException senseless) {
-            log.error("line of the replicas passed over file={} line=\"{}\"", file, line);
+            log.error("ignored an invalid line in the list of home replicas file={} line=\"{}\"", file, line);
         }
     }
 
@@ -125,7 +125,7 @@ final class ReplicaList {
             write();
         } catch (IOException full) {
             log.error(
-                    "a restart would forget that a home was restored user={} cause={}",
+                    "could not record that a home was restored, the" + " record will be lost on restart user={} cause={}",
                     replica.user(),
                     full.toString());
         }

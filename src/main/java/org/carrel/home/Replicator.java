@@ -110,7 +110,7 @@ public final class Replicator implements Troubles, AutoCloseable {
         try {
             look();
         } catch (IOException | RuntimeException failed) {
-            log.warn("replicas were not looked after cause={}", failed.toString());
+            log.warn("could not check home replicas cause={}", failed.toString());
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         }
@@ -214,7 +214,7 @@ public final class Replicator implements Troubles, AutoCloseable {
 
     private String whyNobody() {
         return heard.isEmpty()
-                ? "no other machine that keeps copies answers"
+                ? "no other node that stores replicas is responding"
                 : heard.entrySet().stream()
                         .map(one -> one.getKey() + ": "
                                 + one.getValue().kept().full().orElse(""))
@@ -234,7 +234,7 @@ public final class Replicator implements Troubles, AutoCloseable {
             boolean isFirst = failures.put(user, to + ": " + failed.getMessage()) == null;
             // a whole pause more would double the age of the replica; what fails again has one
             if (isFirst) began.remove(user);
-            log.warn("home not copied user={} to={} cause={}", user, to, failed.toString());
+            log.warn("could not replicate home user={} to={} cause={}", user, to, failed.toString());
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         } finally {
@@ -246,7 +246,7 @@ public final class Replicator implements Troubles, AutoCloseable {
     public List<Trouble> present() {
         Optional<String> obstacle = files.obstacle();
         if (obstacle.isPresent() && !views.current().others().isEmpty())
-            return List.of(new Trouble("files", "users' files are not copied to a second machine", obstacle.get()));
+            return List.of(new Trouble("files", "home directories are not being replicated to a second node", obstacle.get()));
         HomeLocations book = homes.book();
         Map<String, List<Owner>> byWhy = failures.entrySet().stream()
                 .filter(one -> book.of(one.getKey()).equals(Optional.of(homes.me())))
@@ -256,9 +256,9 @@ public final class Replicator implements Troubles, AutoCloseable {
                 .limit(MOST)
                 .map(one -> new Trouble(
                         "files",
-                        "the files of " + some(one.getValue()) + " were not copied to a second machine: "
+                        "could not replicate the files of " + some(one.getValue()) + " to a second node: "
                                 + one.getKey(),
-                        "it is tried again; look at the disks and the logs of both machines, and at carrel home"))
+                        "Carrel will retry; check the disks and logs of both nodes, and run carrel home"))
                 .toList();
     }
 

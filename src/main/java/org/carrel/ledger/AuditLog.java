@@ -62,7 +62,7 @@ public final class AuditLog implements Audit, AutoCloseable {
     @Override
     public void note(Entry entry) {
         String line = line(entry);
-        if (closing || !waiting.offer(line)) lose(line, "too many entries wait");
+        if (closing || !waiting.offer(line)) lose(line, "the write queue is full");
     }
 
     /// Of what is in its files by now, the newest first.
@@ -123,13 +123,13 @@ public final class AuditLog implements Audit, AutoCloseable {
         } catch (IOException full) {
             written.addAndGet(done);
             for (String line : batch.subList(done, batch.size())) lose(line, full.toString());
-            if (done == batch.size()) log.error("audit log may not be on the disk cause=\"{}\"", full.toString());
+            if (done == batch.size()) log.error("could not flush the audit log to disk cause=\"{}\"", full.toString());
         }
     }
 
     private void lose(String line, String cause) {
         lost.incrementAndGet();
-        log.error("audit entry not in the audit log cause=\"{}\" entry={}", cause, line);
+        log.error("could not write audit log entry cause=\"{}\" entry={}", cause, line);
     }
 
     private String line(Entry entry) {

@@ -35,7 +35,7 @@ public interface Books {
         return switch (broken) {
             case SQLException said -> String.valueOf(said.getMessage());
             case LinkageError gone ->
-                "a part of Carrel is missing or broken (" + gone + "); install it again and restart Carrel";
+                "part of the Carrel installation is missing or damaged (" + gone + "); reinstall and restart Carrel";
             default -> broken.toString();
         };
     }
@@ -72,7 +72,7 @@ public interface Books {
             for (String table : List.of("spell", "run", "arrival"))
                 statement.execute("insert or ignore into main." + table + " select * from other." + table);
         } catch (SQLException | LinkageError broken) {
-            throw new IOException("the ledger can't be put back: " + why(broken), broken);
+            throw new IOException("could not restore the ledger: " + why(broken), broken);
         }
     }
 
@@ -153,7 +153,7 @@ public interface Books {
                 if (System.getProperty("org.sqlite.tmpdir") == null)
                     System.setProperty("org.sqlite.tmpdir", directory.toString());
             } catch (IOException e) {
-                throw new SQLException("nothing can be written in " + directory + " (" + WriteFault.reason(e) + ")", e);
+                throw new SQLException("cannot write to " + directory + " (" + WriteFault.reason(e) + ")", e);
             }
         }
 

@@ -105,14 +105,14 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
     boolean attempt() {
         try {
             copy();
-            if (trouble.isPresent()) log.info("ledger copied again database={}", central.name());
+            if (trouble.isPresent()) log.info("copying to the ledger database resumed database={}", central.name());
             trouble = Optional.empty();
             return true;
         } catch (SQLException | LinkageError away) {
             return waits(Books.why(away));
         } catch (RuntimeException broken) {
             // the next attempt comes all the same
-            if (trouble.isEmpty()) log.error("ledger not copied", broken);
+            if (trouble.isEmpty()) log.error("could not copy the ledger to its database", broken);
             return waits(Books.why(broken));
         }
     }
@@ -120,11 +120,10 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
     private boolean waits(String why) {
         if (trouble.isEmpty())
             log.warn(
-                    "ledger's database is away, rows wait on this machine database={} cause=\"{}\"",
+                    "ledger database is unavailable, keeping rows on this node database={} cause=\"{}\"",
                     central.name(),
                     why);
-        trouble = Optional.of("the ledger's database " + central.name() + " can't be written: " + why + "; " + behind
-                + " rows wait on this machine");
+        trouble = Optional.of("could not write to the ledger database " + central.name() + ": " + why + "; " + behind + " rows are waiting on this node");
         return false;
     }
 
@@ -141,7 +140,7 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
                 long mark = Math.min(copied, mark(to, file));
                 if (mark < copied) {
                     behind = Versions.countAfter(from, mark);
-                    log.info("ledger's database lacks what it had, copied again rows={}", behind);
+                    log.info("ledger database is missing rows, copying them again rows={}", behind);
                 }
                 long newest = Versions.newest(from);
                 to.setAutoCommit(false);

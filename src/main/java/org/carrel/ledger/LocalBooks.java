@@ -137,7 +137,7 @@ public final class LocalBooks implements AutoCloseable {
                 runs.forEach(unwrittenRuns::remove);
                 arrivals.forEach(unwrittenArrivals::remove);
             }
-            if (trouble.isPresent()) log.info("ledger written again rows={}", batch.size());
+            if (trouble.isPresent()) log.info("writing to the ledger resumed rows={}", batch.size());
             trouble = Optional.empty();
             forgetOld(writing);
         } catch (SQLException | RuntimeException | LinkageError e) {
@@ -168,7 +168,7 @@ public final class LocalBooks implements AutoCloseable {
             copy.setString(1, to.toString());
             copy.execute();
         } catch (SQLException | LinkageError broken) {
-            throw new IOException("the ledger can't be copied: " + Books.why(broken), broken);
+            throw new IOException("could not copy the ledger: " + Books.why(broken), broken);
         }
     }
 
@@ -195,7 +195,7 @@ public final class LocalBooks implements AutoCloseable {
         try {
             open.close();
         } catch (SQLException | LinkageError e) {
-            log.warn("ledger not closed cause=\"{}\"", e.toString());
+            log.warn("could not close the ledger cause=\"{}\"", e.toString());
         }
     }
 
@@ -213,8 +213,8 @@ public final class LocalBooks implements AutoCloseable {
     private IOException broken(Throwable cause) {
         close();
         String why = Books.why(cause);
-        String what = "the ledger " + books.name() + " can't be written: " + why;
-        if (trouble.isEmpty()) log.warn("ledger not written, rows wait in memory cause=\"{}\"", why);
+        String what = "could not write to the ledger " + books.name() + ": " + why;
+        if (trouble.isEmpty()) log.warn("could not write to the ledger, keeping rows in memory cause=\"{}\"", why);
         trouble = Optional.of(what);
         return new IOException(what, cause);
     }
@@ -227,6 +227,6 @@ public final class LocalBooks implements AutoCloseable {
         long gone = isCopied ? CentralLedger.mark(writing) : version;
         int rows = Versions.forget(writing, before, gone);
         forgot = now;
-        if (rows > 0) log.info("old usage forgotten rows={} kept_days={}", rows, kept.toDays());
+        if (rows > 0) log.info("old usage records deleted rows={} kept_days={}", rows, kept.toDays());
     }
 }

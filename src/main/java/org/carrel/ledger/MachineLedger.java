@@ -117,8 +117,8 @@ public final class MachineLedger implements MachineRuns {
                 .toInstant();
         Nodes.Heard<MachineFacts> heard = all.machines(month, now.plusMillis(1), List.of());
         if (heard.silent().contains(node))
-            throw new IOException("this machine's ledger can't be read, so nobody knows what the month has cost; mend "
-                    + books.trouble().orElse("its disk"));
+            throw new IOException("could not read this node's ledger, so this month's cost is unknown: "
+                    + books.trouble().orElse("check the node's disk"));
         List<Ran> known = heard.answers().values().stream()
                 .reduce(MachineFacts.NOTHING, MachineFacts::and)
                 .runs();

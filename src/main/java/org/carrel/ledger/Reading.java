@@ -40,6 +40,6 @@ record Reading(Books books) {
     }
 
     private IOException unreadable(Throwable cause) {
-        return new IOException("the ledger " + books.name() + " can't be read: " + Books.why(cause), cause);
+        return new IOException("could not read the ledger " + books.name() + ": " + Books.why(cause), cause);
     }
 }

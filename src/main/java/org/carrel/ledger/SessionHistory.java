@@ -89,7 +89,7 @@ public final class SessionHistory implements AutoCloseable {
                 linesInFile++;
             }
         } catch (IOException full) {
-            log.warn("history of sessions not written session={} cause=\"{}\"", session.id(), full.toString());
+            log.warn("could not write session history session={} cause=\"{}\"", session.id(), full.toString());
         }
     }
 
@@ -107,7 +107,7 @@ public final class SessionHistory implements AutoCloseable {
             forget();
             rewrite();
         } catch (IOException broken) {
-            log.warn("history of sessions not read file={} cause=\"{}\"", file, broken.toString());
+            log.warn("could not read session history file={} cause=\"{}\"", file, broken.toString());
         }
     }
 
@@ -123,7 +123,7 @@ public final class SessionHistory implements AutoCloseable {
                     .session();
             past.putIfAbsent(session.id(), session);
         } catch (IOException | IllegalArgumentException broken) {
-            log.warn("a line of the history of sessions makes no sense cause=\"{}\"", broken.toString());
+            log.warn("ignored an invalid line in the session history cause=\"{}\"", broken.toString());
         }
     }
 

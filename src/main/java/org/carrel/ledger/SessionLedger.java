@@ -133,7 +133,7 @@ public final class SessionLedger implements AutoCloseable {
                 if ((all || changed) && !settled.contains(session.id())) news |= look(session);
             } catch (RuntimeException broken) {
                 // the others' time still counts, for their limits too
-                if (odd.add(session.id())) log.error("session not accounted for session={}", session.id(), broken);
+                if (odd.add(session.id())) log.error("could not record session usage session={}", session.id(), broken);
             }
         seen = view;
         settled.retainAll(view.sessions().keySet());

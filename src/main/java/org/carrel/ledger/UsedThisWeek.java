@@ -80,7 +80,7 @@ public final class UsedThisWeek implements UsedTime {
         try {
             return copied.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException away) {
-            log.info("usage not told by the ledger's database cause=\"{}\"", away.toString());
+            log.info("could not read usage from the ledger database cause=\"{}\"", away.toString());
             return List.of();
         }
     }

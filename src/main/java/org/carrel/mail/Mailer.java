@@ -18,7 +18,7 @@ public interface Mailer {
                     .getConstructor(MailSettings.class)
                     .newInstance(server);
         } catch (ReflectiveOperationException | LinkageError missing) {
-            throw new IOException("the library for mail isn't installed: " + missing, missing);
+            throw new IOException("the mail library is not installed: " + missing, missing);
         }
     }
 

@@ -67,7 +67,7 @@ public final class NoticeBoard implements Notices, SharedNotice {
             Kept kept = Json.readAnswer(Files.readAllBytes(file), Kept.class);
             return new Announced(kept.at(), Optional.ofNullable(kept.notice()).map(NoticeInfo::notice));
         } catch (IOException | IllegalArgumentException broken) {
-            log.warn("what was announced to all users can't be read and is left out file={}", file, broken);
+            log.warn("could not read the announcement file, ignoring it file={}", file, broken);
             return Announced.NOTHING;
         }
     }
@@ -82,10 +82,10 @@ public final class NoticeBoard implements Notices, SharedNotice {
     @Override
     public void announce(Optional<Notice> notice) throws IOException {
         if (!isHeard.getAsBoolean())
-            throw new IllegalStateException("this machine serves no users; announce it on one that does");
+            throw new IllegalStateException("this node does not serve users; post the announcement on a node that does");
         if (notice.flatMap(Notice::until)
                 .filter(end -> !end.isAfter(time.instant()))
-                .isPresent()) throw new IllegalArgumentException("until: is over already; choose a later time");
+                .isPresent()) throw new IllegalArgumentException("until: must be in the future; choose a later time");
         synchronized (writing) {
             hold(new Announced(Math.max(time.millis(), latest().at() + 1), notice));
         }

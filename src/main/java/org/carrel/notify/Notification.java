@@ -12,21 +12,19 @@ public record Notification(String text, String event, String node) {
 
     /// In a few words.
     public String subject() {
-        return "Carrel: " + node + (event.equals(SILENT) ? " doesn't answer" : " answers again");
+        return "Carrel: " + node + (event.equals(SILENT) ? " is not responding" : " is responding again");
     }
 
     static Notification of(NodeAlarm.News news) {
         return switch (news) {
             case NodeAlarm.News.Silent(var node, var since, var sessions) ->
                 new Notification(
-                        "Carrel: " + node + " hasn't answered since " + since.truncatedTo(ChronoUnit.SECONDS)
-                                + ". Sessions it had: " + sessions + "; their users can start anew elsewhere."
-                                + " If it never comes back, take it off the list: carrel forget " + node,
+                        "Carrel: " + node + " has not responded since " + since.truncatedTo(ChronoUnit.SECONDS) + ". Sessions on this node: " + sessions + ". Their users can start new sessions on another node. If the node is" + " permanently gone, remove it from the cluster: carrel forget " + node,
                         SILENT,
                         node.value());
             case NodeAlarm.News.Back(var node, var after) ->
                 new Notification(
-                        "Carrel: " + node + " answers again, after " + DurationFormat.words(after) + ".",
+                        "Carrel: " + node + " is responding again after " + DurationFormat.words(after) + ".",
                         BACK,
                         node.value());
         };

@@ -60,11 +60,11 @@ public final class Notifier implements AutoCloseable {
         for (int attempt = 1; attempt <= TRIES; attempt++)
             try {
                 channel.send(notification);
-                log.info("administrators told event={} node={}", notification.event(), notification.node());
+                log.info("administrators notified event={} node={}", notification.event(), notification.node());
                 return;
             } catch (IOException | RuntimeException failed) {
                 log.warn(
-                        "administrators not told event={} node={} attempt={} cause=\"{}\"",
+                        "could not notify administrators event={} node={} attempt={} cause=\"{}\"",
                         notification.event(),
                         notification.node(),
                         attempt,

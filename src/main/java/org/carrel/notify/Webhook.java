@@ -30,7 +30,7 @@ public final class Webhook implements Notifier.Channel {
         try (HttpClient client =
                 HttpClient.newBuilder().connectTimeout(PATIENCE).build()) {
             int status = client.send(request, BodyHandlers.discarding()).statusCode();
-            if (status / 100 != 2) throw new IOException("the webhook answered with status " + status);
+            if (status / 100 != 2) throw new IOException("the webhook returned HTTP status " + status);
         }
     }
 }

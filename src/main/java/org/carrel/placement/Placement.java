@@ -165,12 +165,12 @@ final class Placement {
                 step = placementState.on(event == null ? new PlacementEvent.Tick() : event, now());
             }
         } catch (InterruptedException closing) {
-            show(new PlacementStage.Over(new PlacementOutcome.GivenUp("this gateway ends")));
+            show(new PlacementStage.Over(new PlacementOutcome.GivenUp("this server is shutting down")));
             Thread.currentThread().interrupt();
         } catch (RuntimeException broken) {
-            log.error("placement broke key={} ticket={}", wanted.key(), once, broken);
+            log.error("session placement failed unexpectedly key={} ticket={}", wanted.key(), once, broken);
             show(new PlacementStage.Over(
-                    new PlacementOutcome.Nowhere("something broke while a machine was looked for; try again")));
+                    new PlacementOutcome.Nowhere("an internal error occurred while choosing a server; try again")));
         } finally {
             pass.giveBack();
             context.left().left(this);
@@ -190,7 +190,7 @@ final class Placement {
 
     private boolean isCalledOff(@Nullable PlacementEvent event) {
         if (!isEnd(event)) return false;
-        show(new PlacementStage.Over(new PlacementOutcome.GivenUp("its user has called it off")));
+        show(new PlacementStage.Over(new PlacementOutcome.GivenUp("the user canceled the start")));
         return true;
     }
 
@@ -226,7 +226,7 @@ final class Placement {
         stage = next;
         if (next instanceof PlacementStage.Over(var placementOutcome))
             log.info(
-                    "placed user={} app={} name={} ticket={} outcome=\"{}\" attempts={} took_ms={}",
+                    "placement finished user={} app={} name={} ticket={} outcome=\"{}\" attempts={} took_ms={}",
                     wanted.key().owner(),
                     wanted.key().app(),
                     wanted.key().name(),
@@ -240,9 +240,9 @@ final class Placement {
     private static String word(PlacementOutcome placementOutcome) {
         return switch (placementOutcome) {
             case PlacementOutcome.Placed(var node, var session, var isNew) ->
-                (isNew ? "begun " : "found ") + session.id() + " at " + node;
-            case PlacementOutcome.Nowhere(var why) -> "nowhere: " + why;
-            case PlacementOutcome.GivenUp(var why) -> "given up: " + why;
+                (isNew ? "started " : "found ") + session.id() + " on " + node;
+            case PlacementOutcome.Nowhere(var why) -> "not placed: " + why;
+            case PlacementOutcome.GivenUp(var why) -> "abandoned: " + why;
         };
     }
 
@@ -255,7 +255,7 @@ final class Placement {
             } catch (IOException unanswered) {
                 log.debug("no answer node={} key={} cause=\"{}\"", send.to(), wanted.key(), unanswered.getMessage());
             } catch (RuntimeException senseless) {
-                log.warn("an answer made no sense node={} key={}", send.to(), wanted.key(), senseless);
+                log.warn("invalid placement response node={} key={}", send.to(), wanted.key(), senseless);
             } catch (InterruptedException closing) {
                 Thread.currentThread().interrupt();
             } finally {

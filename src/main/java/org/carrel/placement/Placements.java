@@ -157,17 +157,16 @@ public final class Placements implements Starts, AutoCloseable {
     @Override
     public Begun start(SessionRequest start) throws InterruptedException {
         if (!isGateway.getAsBoolean())
-            return new Begun.Impossible("this machine only runs sessions (role agent); ask one with the role gateway");
+            return new Begun.Impossible("this node only runs sessions (role agent); send" + " the request to a node with the gateway role");
         Optional<AppCatalog.Entry> entry = catalogue.find(start.key().app());
         if (entry.isEmpty())
-            return new Begun.Impossible("there is no app " + start.key().app() + " here; look at the catalogue");
+            return new Begun.Impossible("app " + start.key().app() + " was not found; check the list of apps");
         Optional<String> unknown = entry.get().app().choices().objection(start.selection());
         if (unknown.isPresent()) return new Begun.Impossible(unknown.get());
         App app = entry.get().app().chosen(start.selection());
         Optional<NodeName> sits = Beside.of(start.key(), app, views.current());
         if (sits.isPresent() && start.on().filter(on -> !on.equals(sits.get())).isPresent())
-            return new Begun.Impossible("you are signed in to RStudio itself on " + sits.get()
-                    + ", and a second R would write the same files: open it there, or quit that session first");
+            return new Begun.Impossible("you are signed in to RStudio directly on " + sits.get() + ", and a second R process would write to the same files: open" + " the app on that server, or quit that session first");
         Ticket ticket = new Ticket(start.key(), start.ticket());
         PlacementRequest wanted = wanted(start.key(), app, start.on().or(() -> sits));
         Placement fresh = new Placement(wanted, start.ticket().value(), asker(), context);
@@ -175,7 +174,7 @@ public final class Placements implements Starts, AutoCloseable {
         Placement known = open.get(ticket);
         if (known != null) placement = known;
         else if (open.size() >= MOST || openOf(start.key().owner()) >= OF_USER_MOST)
-            return new Begun.Full("too many sessions are being begun at once; try again in a moment", RETRY);
+            return new Begun.Full("too many sessions are starting at once; try again in a moment", RETRY);
         else {
             Optional<Begun> objection = quotaClient.objection(start, app);
             if (objection.isPresent()) return objection.get();
@@ -280,7 +279,7 @@ public final class Placements implements Starts, AutoCloseable {
                 isNew ? new Begun.Granted(session) : new Begun.Existing(session);
             case PlacementOutcome.Nowhere(var why) ->
                 isAllDraining() ? new Begun.Draining() : new Begun.Impossible(why);
-            case PlacementOutcome.GivenUp(var why) -> new Begun.Impossible(why + "; start it again");
+            case PlacementOutcome.GivenUp(var why) -> new Begun.Impossible(why + "; start the session again");
         };
     }
 
@@ -295,7 +294,7 @@ public final class Placements implements Starts, AutoCloseable {
     }
 
     private String why(PlacementStage placementStage, PlacementRequest wanted) {
-        if (!context.ready().isReady()) return me + " is still joining its cluster; try again in a moment";
+        if (!context.ready().isReady()) return me + " is still joining the cluster; try again in a moment";
         return placementStage instanceof PlacementStage.InLine
                 ? Shortages.of(nodeTracker.current(), wanted)
                 : placementStage.sentence();

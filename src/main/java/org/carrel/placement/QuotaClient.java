@@ -85,7 +85,7 @@ final class QuotaClient {
         // before it knows the others it can't know who counts
         Optional<Begun> objection = parts.ready().isReady()
                 ? ask(start, limits)
-                : unanswered(start, "this machine is still joining its cluster");
+                : unanswered(start, "this server is still joining the cluster");
         return objection.filter(any -> !returns).map(this::withExpected);
     }
 
@@ -119,15 +119,15 @@ final class QuotaClient {
         QuotaCall ask =
                 new QuotaCall.Ask(start.key(), start.ticket().value(), limits, start.waits(), waited(start), AGAIN);
         Optional<NodeName> quotaServer = parts.nodeTracker().quotaServer();
-        if (quotaServer.isEmpty()) return unanswered(start, "no machine can be reached that counts sessions");
+        if (quotaServer.isEmpty()) return unanswered(start, "no server that enforces session limits is reachable");
         try {
             PlacementReply reply = parts.calls().call(quotaServer.get(), new PlacementCall.ForQuota(ask));
             if (reply instanceof PlacementReply.OfQuota(var answer)) return objection(start, answer);
-            throw new IOException("not an answer about quotas: " + reply);
+            throw new IOException("unexpected response to a quota request: " + reply);
         } catch (IOException silent) {
-            log.warn("limits can't be looked up quota_server={} cause=\"{}\"", quotaServer.get(), silent.getMessage());
+            log.warn("could not check session limits quota_server={} cause=\"{}\"", quotaServer.get(), silent.getMessage());
             return unanswered(
-                    start, quotaServer.get() + ", which counts the sessions that are limited, doesn't answer");
+                    start, quotaServer.get() + ", the server that enforces session limits, is not responding");
         }
     }
 
@@ -140,11 +140,11 @@ final class QuotaClient {
                 if (waits) yield Optional.of(new Begun.Waiting(new PlacementStage.AtLimit(limit, before + 1), AGAIN));
                 if (limit.counted().isOneUsers())
                     yield Optional.of(new Begun.Limited(new QuotaExceeded.Sessions(limit, used)));
-                yield Optional.of(new Begun.Full(limit.taken() + " are taken; try again later", RETRY));
+                yield Optional.of(new Begun.Full(limit.taken() + (limit.most() == 1 ? " is" : " are") + " in use; try again later", RETRY));
             }
             case QuotaAnswer.Crowded() ->
-                Optional.of(new Begun.Full("too many sessions are being begun at once; try again in a moment", RETRY));
-            case QuotaAnswer.Noted() -> throw new IllegalStateException("no answer to a question");
+                Optional.of(new Begun.Full("too many sessions are starting at once; try again in a moment", RETRY));
+            case QuotaAnswer.Noted() -> throw new IllegalStateException("unexpected response to a quota request");
         };
     }
 

@@ -64,21 +64,21 @@ final class ServiceLaunch {
             int ended = inParallel(serviceScaling.surplus(), this::end);
             int begun = start(serviceScaling);
             int now = running.size() - ended + begun;
-            String unsure = silent.isEmpty() ? "" : "; not counted, as it doesn't answer: " + names(silent);
+            String unsure = silent.isEmpty() ? "" : "; unreachable nodes were not counted: " + names(silent);
             // who is to be without any must know that one may be left
             if (now == wanted && (wanted > 0 || silent.isEmpty()))
-                say(What.DONE, "copies of " + app + ": " + now + unsure);
+                say(What.DONE, "replicas of " + app + ": " + now + unsure);
             else
                 say(
                         What.SHORT,
-                        "copies of " + app + ": " + now + " of " + wanted + whyShort(serviceScaling, running) + unsure);
+                        "replicas of " + app + ": " + now + " of " + wanted + whyShort(serviceScaling, running) + unsure);
             log.info("service launched app={} wanted={} copies={} begun={} ended={}", app, wanted, now, begun, ended);
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
-            say(What.SHORT, "broken off: this node stops; launch it again at another one");
+            say(What.SHORT, "interrupted because this node is shutting down; launch the service again from another node");
         } catch (RuntimeException broken) {
-            log.error("launch broke app={}", app, broken);
-            say(What.SHORT, "something broke here; look at this node's log");
+            log.error("service launch failed unexpectedly app={}", app, broken);
+            say(What.SHORT, "an internal error occurred; check this node's log");
         }
     }
 
@@ -89,7 +89,7 @@ final class ServiceLaunch {
     private String whyShort(ServiceScaling serviceScaling, Set<NodeName> running) {
         if (serviceScaling.candidates().size() >= serviceScaling.missing()) return "";
         List<String> why = ServiceScaling.hindrances(knownNodes, placementRequest, running);
-        return why.isEmpty() ? "; there are no more machines" : "; " + String.join(", ", why);
+        return why.isEmpty() ? "; no more nodes are available" : "; " + String.join(", ", why);
     }
 
     /// Where it is to run already, as each node itself says now.
@@ -100,7 +100,7 @@ final class ServiceLaunch {
             Optional<Metadata> said = change(node, Metadata.Change.NOTHING);
             if (said.isEmpty()) {
                 silent.add(node);
-                say(What.SILENT, node, "doesn't answer; if it runs a copy, that isn't counted");
+                say(What.SILENT, node, "is not responding; any replica on that node is not counted");
             }
             if (said.map(ServiceMetadata::wanted).orElse(Set.of()).contains(app)) running.add(node);
             return true;
@@ -125,13 +125,13 @@ final class ServiceLaunch {
     }
 
     private boolean start(NodeName node) throws InterruptedException {
-        say(What.CHOSEN, node, "is to run " + app);
+        say(What.CHOSEN, node, "will run " + app);
         Optional<String> failure =
-                change(node, ServiceMetadata.want(app)).isPresent() ? follow(node) : Optional.of("doesn't answer");
+                change(node, ServiceMetadata.want(app)).isPresent() ? follow(node) : Optional.of("is not responding");
         if (failure.isEmpty()) return true;
         // the next one takes its place, so that it isn't tried here behind everybody's back
         boolean takenBack = change(node, ServiceMetadata.wantNoMore(app)).isPresent();
-        say(What.FAILED, node, failure.get() + (takenBack ? "" : "; it may still start there: look again"));
+        say(What.FAILED, node, failure.get() + (takenBack ? "" : "; the replica may still start on that node, so check again later"));
         return false;
     }
 
@@ -150,28 +150,28 @@ final class ServiceLaunch {
                     say(
                             What.READY,
                             node,
-                            "runs it" + look.copy().map(id -> " as " + id).orElse(""));
+                            "is running the service" + look.copy().map(id -> " as session " + id).orElse(""));
                     return Optional.empty();
                 }
                 if (look.state() == State.FAILED) return Optional.of(look.why());
                 if (look.state() == State.OFF || look.state() == State.STOPPING)
-                    return Optional.of("somebody else ended it there");
+                    return Optional.of("did not start the replica, because someone else stopped it");
             } catch (IOException silent) {
-                if (System.nanoTime() - heard > SILENCE_MOST.toNanos()) return Optional.of("doesn't answer any more");
+                if (System.nanoTime() - heard > SILENCE_MOST.toNanos()) return Optional.of("stopped responding");
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_EVERY_MILLIS);
         }
-        return Optional.of("was not ready in " + START_MOST.toMinutes() + " min");
+        return Optional.of("did not have the replica ready within " + START_MOST.toMinutes() + " min");
     }
 
     private boolean end(NodeName node) throws InterruptedException {
         if (change(node, ServiceMetadata.wantNoMore(app)).isEmpty()) {
-            say(What.FAILED, node, "doesn't answer, and runs on");
+            say(What.FAILED, node, "is not responding, so its replica was not stopped");
             return false;
         }
         long deadline = System.nanoTime() + STOP_MOST.toNanos();
         while (System.nanoTime() < deadline && !isOff(node)) TimeUnit.MILLISECONDS.sleep(LOOK_EVERY_MILLIS);
-        say(What.STOPPED, node, "runs it no more");
+        say(What.STOPPED, node, "is no longer running the service");
         return true;
     }
 
@@ -188,7 +188,7 @@ final class ServiceLaunch {
         try {
             return Optional.of(nodes.at(node).change(change));
         } catch (IOException | IllegalArgumentException refused) {
-            log.warn("service not changed node={} app={} cause=\"{}\"", node, app, refused.getMessage());
+            log.warn("could not update service node={} app={} cause=\"{}\"", node, app, refused.getMessage());
             return Optional.empty();
         }
     }

@@ -23,23 +23,20 @@ final class Shortages {
                 .map(member -> member.name() + " " + shortage(member.load(), placementRequest.demand()))
                 .collect(Collectors.joining("; "));
         String more =
-                candidates.size() > NAMED_MOST ? "; and " + (candidates.size() - NAMED_MOST) + " others are full" : "";
-        return "there is no room just now: " + loads + more + "; stop a session or try again later";
+                candidates.size() > NAMED_MOST ? "; and " + (candidates.size() - NAMED_MOST) + " other servers are full" : "";
+        return "no server has free capacity right now: " + loads + more + "; stop a session or try again later";
     }
 
     private static String shortage(NodeLoad load, Resources demand) {
         int places = load.capacity().sessions();
-        if (load.live() >= places) return "has all " + places + " places taken";
+        if (load.live() >= places) return "has all " + places + " session slots in use";
         Resources free = load.capacity().total().minus(load.committed());
         if (demand.memoryBytes() > free.memoryBytes())
-            return "has " + (free.memoryBytes() >> 20) + " MiB of memory left, and " + (demand.memoryBytes() >> 20)
-                    + " MiB are asked for";
+            return "has " + (free.memoryBytes() >> 20) + " MiB of memory free, but the session needs " + (demand.memoryBytes() >> 20) + " MiB";
         if (demand.cpuMillis() > free.cpuMillis())
-            return "has " + free.cpuMillis() / 1000.0 + " cores left, and " + demand.cpuMillis() / 1000.0
-                    + " are asked for";
+            return "has " + free.cpuMillis() / 1000.0 + " cores free, but the session needs " + demand.cpuMillis() / 1000.0;
         if (demand.gpus() > free.gpus())
-            return "has " + free.gpus() + " of " + load.capacity().total().gpus() + " GPUs left, and " + demand.gpus()
-                    + " are asked for";
+            return "has " + free.gpus() + " of " + load.capacity().total().gpus() + " GPUs free, but the session needs " + demand.gpus();
         return "was full a moment ago";
     }
 }

@@ -116,7 +116,7 @@ public final class ManagedPools implements Pools, AutoCloseable {
                 try {
                     beat();
                 } catch (RuntimeException broken) {
-                    log.error("a beat of the pools broke; the next comes all the same", broken);
+                    log.error("periodic pool check failed and will run again at the next interval", broken);
                 }
                 Thread.sleep(BEAT);
             }
@@ -198,7 +198,7 @@ public final class ManagedPools implements Pools, AutoCloseable {
                         plan.because(),
                         plan.free(),
                         plan.coming(),
-                        Optional.of("the engine doesn't tell of its machines: " + why)))
+                        Optional.of("could not list the cloud provider's machines: " + why)))
                 .orElse(plan);
     }
 
@@ -213,7 +213,7 @@ public final class ManagedPools implements Pools, AutoCloseable {
         Managed pool = pools.get(name);
         if (pool == null)
             throw new IllegalArgumentException(
-                    "there is no pool \"" + name + "\"; the settings name " + String.join(", ", pools.keySet()));
+                    "pool \"" + name + "\" was not found; configured pools: " + String.join(", ", pools.keySet()));
         return pool;
     }
 
@@ -221,11 +221,11 @@ public final class ManagedPools implements Pools, AutoCloseable {
     public Wanted want(String name, UserId user) throws IOException, InterruptedException {
         Managed pool = pool(name);
         if (!pool.inherited().isKnown(PATIENCE))
-            throw new IOException("the engine hasn't said yet which machines of the older service there are");
+            throw new IOException("the cloud provider has not yet listed the machines inherited from the previous service");
         Optional<Place> inherited = pool.inherited().of(user);
         if (inherited.isPresent()) return new Given(inherited.get());
         if (choice(pool.settings()).draining() && !has(pool.manager(), user))
-            return new Waiting(1, "no machine of this pool is given out any more");
+            return new Waiting(1, "this pool is no longer assigning machines");
         Optional<SlotToken> given = given(pool.manager(), user);
         PoolController.Sight sight = pool.manager().sight();
         return given.flatMap(token -> placeOf(sight, token))
@@ -262,13 +262,13 @@ public final class ManagedPools implements Pools, AutoCloseable {
 
     private static Waiting waiting(PoolController.Sight sight, UserId user) {
         int place = sight.state().place(user).orElse(1);
-        if (!sight.isListed()) return new Waiting(place, "the engine hasn't said yet which machines there are");
+        if (!sight.isListed()) return new Waiting(place, "the cloud provider has not listed the pool's machines yet");
         boolean isComing = sight.state().slots().stream()
                 .anyMatch(slot -> slot.state() instanceof SlotState.Launching
                         || slot.state() instanceof SlotState.Booting booting && booting.isOurs());
         String why = isComing
                 ? "a machine is starting"
-                : sight.state().plan().hindrance().orElse("a machine is looked for");
+                : sight.state().plan().hindrance().orElse("looking for an available machine");
         return new Waiting(place, why);
     }
 
@@ -276,7 +276,7 @@ public final class ManagedPools implements Pools, AutoCloseable {
     public void giveBack(String name, UserId user) throws IOException {
         AdoptedMachines inherited = pool(name).inherited();
         Optional<Place> older = inherited.of(user);
-        if (older.isPresent()) inherited.end(older.get(), user + " gave it back");
+        if (older.isPresent()) inherited.end(older.get(), user + " released the machine");
         PoolController manager = pool(name).manager();
         manager.tell(new PoolEvent.Done(user));
         // one that never was ready holds nobody's work
@@ -325,7 +325,7 @@ public final class ManagedPools implements Pools, AutoCloseable {
         try {
             pool(settings.name()).manager().rule(rules).get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | CancellationException | TimeoutException busy) {
-            log.warn("a choice takes effect later pool={} cause=\"{}\"", settings.name(), busy.toString());
+            log.warn("could not apply the pool override immediately, it" + " will take effect later pool={} cause=\"{}\"", settings.name(), busy.toString());
         }
     }
 
@@ -336,11 +336,11 @@ public final class ManagedPools implements Pools, AutoCloseable {
                 .filter(place -> place.number() == slot)
                 .findFirst();
         if (inherited.isPresent()) {
-            if (now) pool.inherited().end(inherited.get(), "an administrator retired it");
+            if (now) pool.inherited().end(inherited.get(), "an administrator retired the machine");
             return;
         }
         if (pool.manager().sight().state().slots().stream().noneMatch(it -> it.number() == slot))
-            throw new IllegalArgumentException("the pool " + name + " has no slot " + slot);
+            throw new IllegalArgumentException("pool " + name + " has no slot " + slot);
         pool.manager().tell(new PoolEvent.Retire(slot, now));
     }
 

@@ -71,9 +71,9 @@ public final class OrderWords {
             return switch (order) {
                 case "ask" -> new MachineOrder.Ask();
                 case "claim" ->
-                    new MachineOrder.Claim(who.orElseThrow(() -> new IllegalArgumentException("a claim needs a user")));
+                    new MachineOrder.Claim(who.orElseThrow(() -> new IllegalArgumentException("a claim must specify a user")));
                 case "retire" -> new MachineOrder.Retire(who, Duration.ofSeconds(unused), rests);
-                default -> throw new IllegalArgumentException("no such order");
+                default -> throw new IllegalArgumentException("unknown command for the machine's agent");
             };
         }
     }
@@ -100,7 +100,7 @@ public final class OrderWords {
                 case "held" -> new Ownership.Held(new UserId(String.valueOf(user)));
                 case "resting" -> new Ownership.Resting();
                 case "retired" -> new Ownership.Retired();
-                default -> throw new IllegalArgumentException("no such answer");
+                default -> throw new IllegalArgumentException("unknown response from the machine's agent");
             };
         }
     }

@@ -110,7 +110,7 @@ final class PoolController implements AutoCloseable {
                 try {
                     next.run();
                 } catch (RuntimeException broken) {
-                    log.error("a pool's step broke pool={}", name(), broken);
+                    log.error("pool manager step failed unexpectedly pool={}", name(), broken);
                 } finally {
                     underWay.decrementAndGet();
                 }
@@ -130,7 +130,7 @@ final class PoolController implements AutoCloseable {
         underWay.incrementAndGet();
         if (mailbox.offer(task)) return;
         underWay.decrementAndGet();
-        log.warn("a pool's manager can't keep up pool={}", name());
+        log.warn("pool manager is overloaded pool={}", name());
     }
 
     void tell(PoolEvent event) {
@@ -204,7 +204,7 @@ final class PoolController implements AutoCloseable {
     private void beginAgain(long epoch) {
         if (isBeginning) return;
         isBeginning = true;
-        log.info("another manager began later; working beside it pool={} epoch={}", name(), epoch);
+        log.info("a newer pool manager was detected, continuing alongside it pool={} epoch={}", name(), epoch);
         begin(() -> {
             List<Run> month = month();
             post(() -> {
@@ -224,7 +224,7 @@ final class PoolController implements AutoCloseable {
             Thread.currentThread().interrupt();
         } catch (IOException unread) {
             log.warn(
-                    "the ledger can't be read, so the month seems cheaper pool={} cause=\"{}\"",
+                    "could not read the ledger, this month's cost will be underestimated pool={} cause=\"{}\"",
                     name(),
                     unread.toString());
         }
@@ -290,8 +290,8 @@ final class PoolController implements AutoCloseable {
         if (now.equals(trouble)) return;
         trouble = now;
         if (now.isPresent())
-            log.warn("the engine doesn't tell of its machines pool={} cause=\"{}\"", name(), now.get());
-        else log.info("the engine tells of its machines again pool={}", name());
+            log.warn("could not list the pool's machines pool={} cause=\"{}\"", name(), now.get());
+        else log.info("listing the pool's machines works again pool={}", name());
     }
 
     private void listed(List<Found> found, Instant asked) {
@@ -339,7 +339,7 @@ final class PoolController implements AutoCloseable {
                 });
             case PoolEffect.Start(var token) -> call(() -> engine.start(token).ifPresent(this::tell));
             case PoolEffect.Terminate(var token, var why) -> {
-                log.info("machine ended pool={} slot={} token={} why=\"{}\"", name(), token.slot(), token, why);
+                log.info("machine terminated pool={} slot={} token={} why=\"{}\"", name(), token.slot(), token, why);
                 call(() -> tried(() -> engine.terminate(token)));
             }
             case PoolEffect.Tag(var token, var notes) ->
@@ -351,7 +351,7 @@ final class PoolController implements AutoCloseable {
             }
             case PoolEffect.Given(var user, var token, var waited) ->
                 log.info(
-                        "machine given pool={} slot={} user={} waited_ms={} token={}",
+                        "machine assigned pool={} slot={} user={} waited_ms={} token={}",
                         name(),
                         token.slot(),
                         user,
@@ -373,7 +373,7 @@ final class PoolController implements AutoCloseable {
         try {
             call.run();
         } catch (IOException failed) {
-            log.info("the engine didn't do it yet pool={} cause=\"{}\"", name(), failed.getMessage());
+            log.info("request to the cloud provider failed and will be retried pool={} cause=\"{}\"", name(), failed.getMessage());
         }
     }
 
@@ -398,7 +398,7 @@ final class PoolController implements AutoCloseable {
             } catch (InterruptedException closed) {
                 Thread.currentThread().interrupt();
             } catch (RuntimeException broken) {
-                log.error("a call for a pool broke pool={}", name(), broken);
+                log.error("pool request failed unexpectedly pool={}", name(), broken);
             } finally {
                 underWay.decrementAndGet();
             }

@@ -40,7 +40,7 @@ public interface AppCatalog {
     /// Whether a published app's files are on this machine, after a wait for them.
     /// @throws IOException when they can't be had, or don't run here
     default boolean awaitFiles(Published published, Duration wait) throws IOException, InterruptedException {
-        throw new IOException("nothing is published here");
+        throw new IOException("publishing is not available on this node");
     }
 
     /// Of a session of a published app, also of a deleted one.

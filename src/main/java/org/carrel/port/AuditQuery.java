@@ -21,7 +21,7 @@ public record AuditQuery(Optional<Owner> user, Set<String> whats, Instant from, 
     private static final List<String> CONCERNED = List.of("user", "owner", "to");
 
     public AuditQuery {
-        require(most >= 1 && most <= MOST, "1 to " + MOST + " entries of an audit log are read at once");
+        require(most >= 1 && most <= MOST, "an audit log query must request 1 to " + MOST + " entries");
         whats = Set.copyOf(whats);
     }
 

@@ -23,7 +23,7 @@ public final class DoorUrl extends SocketAddress {
 
     /// @throws IllegalArgumentException with a message that says what was wanted
     public static DoorUrl of(String text) {
-        String wanted = "must be a URL such as wss://proxy.example/n3, at most " + LONGEST + " characters";
+        String wanted = "must be a URL of at most " + LONGEST + " characters, such as wss://proxy.example/n3";
         require(text.length() <= LONGEST, wanted);
         try {
             URI uri = URI.create(text);

@@ -11,7 +11,7 @@ public record FileUsers(String digest, SortedMap<String, String> users) {
     public static final int MOST = 10_000;
 
     public FileUsers {
-        Require.require(users.size() <= MOST, "more users than are told at once");
+        Require.require(users.size() <= MOST, "too many users to send in one message");
         users = new TreeMap<>(users);
     }
 }

@@ -10,7 +10,7 @@ public record FrontClient(String id, String gateway, String address) {
     public static final int ADDRESS_MOST = 200;
 
     public FrontClient {
-        require(!id.isEmpty() && id.length() <= 40, "the id of a connection has 1 to 40 characters");
-        require(gateway.length() <= 100 && address.length() <= ADDRESS_MOST, "too long for a client's address");
+        require(!id.isEmpty() && id.length() <= 40, "a connection ID must have 1 to 40 characters");
+        require(gateway.length() <= 100 && address.length() <= ADDRESS_MOST, "the client address is too long");
     }
 }

@@ -48,12 +48,12 @@ public interface Pools {
         /// Why there may be more machines than these.
         public Optional<String> gap() {
             if (!silent.isEmpty())
-                return Optional.of("pools are managed by a node that doesn't answer: " + silent.getFirst());
+                return Optional.of("a node that manages pools is not responding: " + silent.getFirst());
             return pools.stream()
                     .filter(pool -> !pool.isListed())
                     .findFirst()
                     .map(pool ->
-                            "the pool " + pool.rules().name() + " has just begun and doesn't know its machines yet");
+                            "pool " + pool.rules().name() + " has just started and has not listed its machines yet");
         }
     }
 

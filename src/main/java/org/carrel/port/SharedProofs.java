@@ -32,7 +32,7 @@ public interface SharedProofs {
         /// @param ago   how long it is over: clocks may differ
         record SignedOut(String login, Duration ago) implements Fact {
             public SignedOut {
-                Require.require(!ago.isNegative(), "what is told of has happened");
+                Require.require(!ago.isNegative(), "the time since sign-out cannot be negative");
             }
         }
 

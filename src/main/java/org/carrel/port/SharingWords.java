@@ -58,6 +58,6 @@ public record SharingWords(List<LinkWords> links, List<ParticipantWords> partici
     }
 
     public static ShareRole role(String word) {
-        return ShareRole.of(word).orElseThrow(() -> new IllegalArgumentException("no such role: " + word));
+        return ShareRole.of(word).orElseThrow(() -> new IllegalArgumentException("unknown sharing role: " + word));
     }
 }

@@ -88,7 +88,7 @@ public record UserWords(
                             Optional.ofNullable(administered.passwordHash)),
                     Objects.requireNonNull(seen, "seen"));
         } catch (NullPointerException missing) {
-            throw new IllegalArgumentException("a user without all fields", missing);
+            throw new IllegalArgumentException("the user record is missing a required field", missing);
         }
     }
 

@@ -69,18 +69,18 @@ public record App(
     public static final Optional<Duration> DEFAULT_RESUME_WINDOW = Optional.of(Duration.ofMinutes(5));
 
     public App {
-        require(!title.isBlank() && title.length() <= 80, "the title of " + id + " must have 1 to 80 characters");
+        require(!title.isBlank() && title.length() <= 80, "the title of app " + id + " must have 1 to 80 characters");
         require(
                 category.isEmpty() || isCategory(category.get()),
-                "the category of " + id + " must have 1 to " + CATEGORY_MOST + " characters");
+                "the category of app " + id + " must have 1 to " + CATEGORY_MOST + " characters");
         require(
                 startTimeout.compareTo(Duration.ofSeconds(1)) >= 0 && startTimeout.compareTo(Duration.ofHours(1)) <= 0,
-                "start-timeout of " + id + " must be from 1 s to 1 h, not " + startTimeout);
+                "start-timeout of app " + id + " must be between 1 s and 1 h, not " + startTimeout);
         require(
                 resumeWindow.isEmpty()
                         || resumeWindow.get().compareTo(LEAST_RESUME_WINDOW) >= 0
                                 && resumeWindow.get().compareTo(MOST_RESUME_WINDOW) <= 0,
-                "resume-window of " + id + " must be from 5 s to 1 h or none, not " + resumeWindow);
+                "resume-window of app " + id + " must be none or between 5 s and 1 h, not " + resumeWindow);
         command = List.copyOf(command);
         environment = Map.copyOf(environment);
     }

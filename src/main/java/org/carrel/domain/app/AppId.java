@@ -13,7 +13,7 @@ public record AppId(String value) implements Comparable<AppId> {
     private static final Pattern SHAPE = Pattern.compile("[a-z0-9][a-z0-9_-]{0,39}");
 
     public AppId {
-        Require.matching(SHAPE, value, "the name of an app");
+        Require.matching(SHAPE, value, "an app name");
     }
 
     public static boolean isWellFormed(String text) {

@@ -26,8 +26,8 @@ public record Choice(String name, String title, List<Option> options) {
     /// @param audience who may take it, of those who may use the app
     public record Option(String name, String title, Audience audience, AppChanges changes) {
         public Option {
-            require(isOption(name), "not the name of an option: " + name);
-            require(!title.isBlank() && title.length() <= 80, "the title of " + name + " must have 1 to 80 characters");
+            require(isOption(name), "invalid option name: " + name);
+            require(!title.isBlank() && title.length() <= 80, "the title of option " + name + " must have 1 to 80 characters");
         }
 
         public boolean isFor(Principal who) {
@@ -41,15 +41,15 @@ public record Choice(String name, String title, List<Option> options) {
 
     public Choice {
         options = List.copyOf(options);
-        require(isName(name), "not the name of a choice: " + name);
-        require(!title.isBlank() && title.length() <= 80, "the title of " + name + " must have 1 to 80 characters");
+        require(isName(name), "invalid choice name: " + name);
+        require(!title.isBlank() && title.length() <= 80, "the title of choice " + name + " must have 1 to 80 characters");
         require(
                 !options.isEmpty() && options.size() <= OPTIONS_MOST,
                 name + " must have 1 to " + OPTIONS_MOST + " options");
         require(
                 options.stream().map(Option::name).distinct().count() == options.size(),
-                name + " has an option of the same name twice");
-        require(options.getFirst().isEverybodys(), "the first option of " + name + " must be everybody's");
+                name + " has two options with the same name");
+        require(options.getFirst().isEverybodys(), "the first option of " + name + " must be available to all users");
     }
 
     public static boolean isName(String text) {

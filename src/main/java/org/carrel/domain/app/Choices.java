@@ -20,10 +20,10 @@ public record Choices(List<Choice> offered, Selection made) {
 
     public Choices {
         offered = List.copyOf(offered);
-        require(offered.size() <= MOST, "an app has at most " + MOST + " choices");
+        require(offered.size() <= MOST, "an app can have at most " + MOST + " choices");
         require(
                 offered.stream().map(Choice::name).distinct().count() == offered.size(),
-                "an app has a choice of the same name twice");
+                "an app cannot have two choices with the same name");
     }
 
     /// With those options alone that this one may take.
@@ -36,17 +36,17 @@ public record Choices(List<Choice> offered, Selection made) {
         for (Map.Entry<String, String> one : wanted.options().entrySet()) {
             Optional<Choice> choice = choice(one.getKey());
             if (choice.isEmpty())
-                return Optional.of("there is no choice " + one.getKey() + " here"
+                return Optional.of("this app has no choice named " + one.getKey()
                         + (offered.isEmpty()
                                 ? ""
-                                : "; there is "
+                                : "; available choices: "
                                         + names(offered.stream()
                                                 .map(Choice::name)
                                                 .toList())));
             List<String> options =
                     choice.get().options().stream().map(Choice.Option::name).toList();
             if (!options.contains(one.getValue()))
-                return Optional.of(one.getKey() + " can't be " + one.getValue() + "; it can be " + names(options));
+                return Optional.of(one.getKey() + " cannot be " + one.getValue() + "; valid options: " + names(options));
         }
         return Optional.empty();
     }

@@ -41,13 +41,13 @@ public record Container(
     private static final Pattern LABEL_VALUE = Pattern.compile("\\P{Cntrl}{0,1024}");
 
     public Container {
-        require(isImage(image), "not the name of an image: " + image);
-        require(port >= 1 && port <= 65_535, "not a port: " + port);
-        network.ifPresent(name -> require(isNetwork(name), "not a network of an app's own: " + name));
+        require(isImage(image), "invalid image name: " + image);
+        require(port >= 1 && port <= 65_535, "invalid port: " + port);
+        network.ifPresent(name -> require(isNetwork(name), "invalid or reserved network name: " + name));
         volumes = List.copyOf(volumes);
-        require(volumes.size() <= VOLUMES_MOST, "a container sees at most " + VOLUMES_MOST + " volumes");
-        require(labels.size() <= LABELS_MOST, "an app gives its containers at most " + LABELS_MOST + " labels");
-        labels.forEach((name, value) -> require(isLabel(name, value), "not a label of an app's own: " + name));
+        require(volumes.size() <= VOLUMES_MOST, "a container can mount at most " + VOLUMES_MOST + " volumes");
+        require(labels.size() <= LABELS_MOST, "a container can have at most " + LABELS_MOST + " labels");
+        labels.forEach((name, value) -> require(isLabel(name, value), "invalid or reserved container label: " + name));
         labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     }
 
@@ -97,10 +97,10 @@ public record Container(
         public Volume {
             for (String path : List.of(source, target)) {
                 require(path.startsWith("/") && path.length() <= 4096, "must be an absolute path, not " + path);
-                require(path.chars().noneMatch(c -> c < ' '), "a path with control characters");
-                require(!List.of(path.split("/")).contains(".."), "must be a path without .., not " + path);
+                require(path.chars().noneMatch(c -> c < ' '), "a volume path must not contain control characters");
+                require(!List.of(path.split("/")).contains(".."), "must be a path that does not contain \"..\", not " + path);
             }
-            require(!target.equals("/"), "a volume can't take the place of everything");
+            require(!target.equals("/"), "a volume cannot be mounted at /, the root of the container");
         }
 
         /// `/srv/data`, `/srv/data:/data`, `/srv/data:/data:ro`
@@ -109,8 +109,7 @@ public record Container(
             boolean modeIsKnown = parts.length < 3 || parts[2].equals("ro") || parts[2].equals("rw");
             require(
                     parts.length <= 3 && modeIsKnown,
-                    "must be a path of the machine, the one inside, and ro or rw, as /srv/data:/data:ro, not \"" + text
-                            + "\"");
+                    "must be a host path, a container path, and ro or rw, such as /srv/data:/data:ro, not \"" + text + "\"");
             return new Volume(
                     parts[0], parts.length > 1 ? parts[1] : parts[0], parts.length > 2 && parts[2].equals("ro"));
         }

@@ -14,9 +14,9 @@ public record Embedding(List<String> sites) {
     public static final Embedding NOWHERE = new Embedding(List.of());
 
     public Embedding {
-        require(sites.size() <= SITES_MOST, "at most " + SITES_MOST + " sites");
+        require(sites.size() <= SITES_MOST, "at most " + SITES_MOST + " sites can embed an app");
         sites = List.copyOf(sites);
-        sites.forEach(site -> require(isSite(site), "not the address of a site: " + site));
+        sites.forEach(site -> require(isSite(site), "invalid site address: " + site));
     }
 
     public static boolean isSite(String text) {

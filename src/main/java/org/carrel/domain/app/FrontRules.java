@@ -38,7 +38,7 @@ public record FrontRules(
     /// @param clients absolute path of certificates (PEM) by which those of clients are believed; empty: none is
     public record Encrypted(int port, Optional<String> clients) {
         public Encrypted {
-            require(port >= 1 && port <= 65_535, "a port is from 1 to 65535, not " + port);
+            require(port >= 1 && port <= 65_535, "the port must be between 1 and 65535, not " + port);
         }
     }
 
@@ -56,16 +56,16 @@ public record FrontRules(
     public static final Optional<Duration> DEFAULT_GRACE = Optional.of(Duration.ofSeconds(10));
 
     public FrontRules {
-        require(port >= 1 && port <= 65_535, "a port is from 1 to 65535, not " + port);
-        require(connections >= 1 && connections <= MOST, "connections: 1 to " + MOST);
-        require(perClient >= 1 && perClient <= MOST, "per-client: 1 to " + MOST);
-        require(waiting >= 0 && waiting <= MOST, "waiting: 0 to " + MOST);
-        require(stall.isPositive(), "stall must be more than 0");
+        require(port >= 1 && port <= 65_535, "the port must be between 1 and 65535, not " + port);
+        require(connections >= 1 && connections <= MOST, "connections must be between 1 and " + MOST);
+        require(perClient >= 1 && perClient <= MOST, "per-client must be between 1 and " + MOST);
+        require(waiting >= 0 && waiting <= MOST, "waiting must be between 0 and " + MOST);
+        require(stall.isPositive(), "the stall timeout must be greater than 0");
         require(
                 grace.isEmpty()
                         || grace.get().compareTo(LEAST_GRACE) >= 0
                                 && grace.get().compareTo(MOST_GRACE) <= 0,
-                "grace: 1 s to 24 h, or for ever");
+                "the grace period must be between 1 s and 24 h, or unlimited");
         allow = List.copyOf(allow);
     }
 

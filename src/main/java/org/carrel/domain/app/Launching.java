@@ -25,8 +25,8 @@ public record Launching(
             StartMode.ORDINARY, Optional.empty(), 1, Optional.empty(), Optional.empty(), 0, Optional.empty());
 
     public Launching {
-        require(seats >= 1 && seats <= SEATS_MOST, "a session has 1 to 1000 seats, not " + seats);
-        require(memoryLimit.orElse(0L) >= 0 && cpuLimit >= 0, "a limit can't be negative");
+        require(seats >= 1 && seats <= SEATS_MOST, "a session must have 1 to 1000 seats, not " + seats);
+        require(memoryLimit.orElse(0L) >= 0 && cpuLimit >= 0, "memory and CPU limits cannot be negative");
     }
 
     public Launching by(StartMode other) {

@@ -16,7 +16,7 @@ public record MachineApp(
     public static final String KIND = "machine";
 
     public MachineApp {
-        require(!title.isBlank() && title.length() <= 80, "the title of " + id + " must have 1 to 80 characters");
+        require(!title.isBlank() && title.length() <= 80, "the title of app " + id + " must have 1 to 80 characters");
     }
 
     public MachineApp(AppId id, String pool, String title, String description, Audience audience) {

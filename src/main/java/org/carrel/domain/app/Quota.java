@@ -19,7 +19,7 @@ public record Quota(Optional<Integer> perUser, Optional<Integer> sessions, Optio
     public static final Duration ALWAYS = ChronoUnit.FOREVER.getDuration();
 
     public Quota {
-        require(perUser.orElse(1) >= 1 && sessions.orElse(1) >= 1, "a quota of sessions is at least 1");
-        require(weekly.filter(it -> !it.isPositive()).isEmpty(), "a weekly quota must be more than 0");
+        require(perUser.orElse(1) >= 1 && sessions.orElse(1) >= 1, "a session quota must be at least 1");
+        require(weekly.filter(it -> !it.isPositive()).isEmpty(), "a weekly quota must be greater than 0");
     }
 }

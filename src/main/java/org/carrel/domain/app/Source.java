@@ -19,8 +19,8 @@ public record Source(String address, String revision, List<String> prepare) {
 
     public Source {
         prepare = List.copyOf(prepare);
-        require(isAddress(address), "not the address of a source: " + address);
-        require(isRevision(address, revision), "not a revision of " + address + ": " + revision);
+        require(isAddress(address), "invalid source address: " + address);
+        require(isRevision(address, revision), "invalid revision for source " + address + ": " + revision);
     }
 
     public static boolean isAddress(String text) {

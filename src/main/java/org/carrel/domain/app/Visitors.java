@@ -8,6 +8,6 @@ public record Visitors(int most) {
     public static final int MOST = 10_000;
 
     public Visitors {
-        require(most >= 1 && most <= MOST, "1 to " + MOST + " visitors, not " + most);
+        require(most >= 1 && most <= MOST, "the visitor limit must be between 1 and " + MOST + ", not " + most);
     }
 }

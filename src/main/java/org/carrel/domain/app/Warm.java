@@ -24,11 +24,11 @@ public record Warm(int minFree, int max, Duration ttl, List<ExpectedUsers> calen
 
     public Warm {
         calendar = List.copyOf(calendar);
-        require(max >= 1 && max <= MOST, "max of warm must be 1 to " + MOST + ", not " + max);
-        require(minFree >= 0 && minFree <= max, "min-free of warm must be 0 to " + max + ", not " + minFree);
+        require(max >= 1 && max <= MOST, "warm.max must be between 1 and " + MOST + ", not " + max);
+        require(minFree >= 0 && minFree <= max, "warm.min-free must be between 0 and " + max + ", not " + minFree);
         require(
                 ttl.compareTo(LEAST_TTL) >= 0 && ttl.compareTo(MOST_TTL) <= 0,
-                "ttl of warm must be from 1 min to 7 days, not " + ttl);
+                "warm.ttl must be between 1 min and 7 days, not " + ttl);
     }
 
     /// Without a calendar.

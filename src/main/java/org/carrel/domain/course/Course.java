@@ -35,11 +35,11 @@ public record Course(
     public Course {
         groups = groups.stream().distinct().toList();
         apps = apps.stream().distinct().toList();
-        require(!apps.isEmpty(), "apps: choose at least one");
-        require(people >= 1 && people <= Warm.MOST, "people: must be 1 to " + Warm.MOST + ", not " + people);
+        require(!apps.isEmpty(), "apps: choose at least one app");
+        require(people >= 1 && people <= Warm.MOST, "people: must be between 1 and " + Warm.MOST + ", not " + people);
         require(
                 reserve >= RESERVE_LEAST && reserve <= RESERVE_ALL,
-                "reserve: must be " + RESERVE_LEAST + " to " + RESERVE_ALL + " percent, not " + reserve);
+                "reserve: must be between " + RESERVE_LEAST + " and " + RESERVE_ALL + " percent, not " + reserve);
     }
 
     public boolean includes(Principal person) {

@@ -16,8 +16,8 @@ public record Schedule(ZonedDateTime first, Duration length, int weeks) {
     public static final int WEEKS_MOST = 53;
 
     public Schedule {
-        require(length.isPositive(), "a course must end after it begins");
-        require(weeks >= 1 && weeks <= WEEKS_MOST, "weeks: must be 1 to " + WEEKS_MOST + ", not " + weeks);
+        require(length.isPositive(), "a course must end after it starts");
+        require(weeks >= 1 && weeks <= WEEKS_MOST, "weeks: must be between 1 and " + WEEKS_MOST + ", not " + weeks);
     }
 
     /// the earliest first

@@ -34,7 +34,7 @@ public final class ConnectionLimiter<W> {
     }
 
     public void leave() {
-        if (connections == 0) throw new IllegalStateException("nobody has entered");
+        if (connections == 0) throw new IllegalStateException("there is no open connection to release");
         connections--;
     }
 

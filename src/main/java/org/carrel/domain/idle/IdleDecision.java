@@ -43,11 +43,11 @@ public final class IdleDecision {
         Instant lifeEnds = rule.maxLife()
                 .map(life -> now.plus(life.minus(useSignals.age())))
                 .orElse(Instant.MAX);
-        if (rule.after().isEmpty()) return kept("it is never stopped for being idle", Instant.MAX, lifeEnds);
-        if (useSignals.working()) return kept("it is working", Instant.MAX, lifeEnds);
+        if (rule.after().isEmpty()) return kept("the session has no idle timeout", Instant.MAX, lifeEnds);
+        if (useSignals.working()) return kept("the session is busy", Instant.MAX, lifeEnds);
         if (useSignals.cpuPercent() >= COMPUTING_PERCENT)
             return kept(
-                    "it is computing: " + Math.round(useSignals.cpuPercent()) + " % of a core", Instant.MAX, lifeEnds);
+                    "the session is using " + Math.round(useSignals.cpuPercent()) + "% of a CPU core", Instant.MAX, lifeEnds);
         return byUse(rule, rule.after().get(), useSignals, now, lifeEnds);
     }
 
@@ -61,8 +61,8 @@ public final class IdleDecision {
         Duration patience = rule.after().filter(it -> it.compareTo(LEFT) < 0).orElse(LEFT);
         if (useSignals.connections() > 0 || useSignals.sinceInput().compareTo(patience) < 0) return Optional.empty();
         if (!came && useSignals.age().compareTo(patience) >= 0)
-            return Optional.of(new Stop("its visitor didn't wait for it"));
-        return sincePage.filter(it -> it.compareTo(patience) >= 0).map(it -> new Stop("its visitor has left"));
+            return Optional.of(new Stop("the visitor never opened the session"));
+        return sincePage.filter(it -> it.compareTo(patience) >= 0).map(it -> new Stop("the visitor left"));
     }
 
     private static Optional<IdleVerdict> byAge(IdlePolicy rule, UseSignals useSignals, Instant now) {
@@ -70,10 +70,10 @@ public final class IdleDecision {
         Duration life = rule.maxLife().get();
         Duration left = life.minus(useSignals.age());
         if (!left.isPositive())
-            return Optional.of(new Stop("it has reached its longest life, " + DurationFormat.words(life)));
+            return Optional.of(new Stop("the session reached its maximum lifetime of " + DurationFormat.words(life)));
         if (left.compareTo(notice(life, rule)) <= 0)
             return Optional.of(new Warn(
-                    "it reaches its longest life, " + DurationFormat.words(life) + ", in " + DurationFormat.words(left),
+                    "the session will reach its maximum lifetime of " + DurationFormat.words(life) + " in " + DurationFormat.words(left),
                     now.plus(left),
                     true));
         return Optional.empty();
@@ -86,16 +86,16 @@ public final class IdleDecision {
         String pages = useSignals.connections() == 0
                 ? ""
                 : useSignals.connections() == 1
-                        ? ", though a page is open"
-                        : ", though " + useSignals.connections() + " pages are open";
-        String unusedFor = "nobody has used it for " + DurationFormat.words(unused) + pages;
+                        ? ", although a page is open"
+                        : ", although " + useSignals.connections() + " pages are open";
+        String unusedFor = "the session has been idle for " + DurationFormat.words(unused) + pages;
         if (!left.isPositive()) return new Stop(unusedFor);
         Instant stopsAt = now.plus(left);
         if (left.compareTo(notice(after, rule)) <= 0) return new Warn(unusedFor, stopsAt);
-        if (unused.equals(useSignals.sinceInput())) return kept("it was used " + ago(unused), stopsAt, lifeEnds);
+        if (unused.equals(useSignals.sinceInput())) return kept("the session was last used " + ago(unused), stopsAt, lifeEnds);
         if (unused.equals(useSignals.sinceBusy()) && unused.compareTo(useSignals.age()) < 0)
-            return kept("it worked " + ago(unused), stopsAt, lifeEnds);
-        return kept("it started " + ago(unused), stopsAt, lifeEnds);
+            return kept("the session was last busy " + ago(unused), stopsAt, lifeEnds);
+        return kept("the session started " + ago(unused), stopsAt, lifeEnds);
     }
 
     private static IdleVerdict kept(String reason, Instant stopsAt, Instant lifeEnds) {

@@ -23,11 +23,11 @@ public record IdlePolicy(Optional<Duration> after, Duration warning, Optional<Du
     }
 
     public IdlePolicy {
-        require(after.isEmpty() || !after.get().isNegative() && !after.get().isZero(), "idle must be more than 0");
-        require(!warning.isNegative(), "the idle warning can't be negative");
+        require(after.isEmpty() || !after.get().isNegative() && !after.get().isZero(), "the idle timeout must be greater than 0");
+        require(!warning.isNegative(), "the idle warning time cannot be negative");
         require(
                 maxLife.isEmpty()
                         || !maxLife.get().isNegative() && !maxLife.get().isZero(),
-                "max-life must be more than 0");
+                "max-life must be greater than 0");
     }
 }

@@ -14,7 +14,7 @@ import java.time.Duration;
 public record UseSignals(
         Duration age, Duration sinceInput, int connections, boolean working, double cpuPercent, Duration sinceBusy) {
     public UseSignals {
-        require(connections >= 0 && cpuPercent >= 0, "counts can't be negative");
+        require(connections >= 0 && cpuPercent >= 0, "the connection count and CPU usage cannot be negative");
     }
 
     /// Never seen busy.

@@ -48,7 +48,7 @@ public record ProxyRules(
 
         public Polls {
             paths = Set.copyOf(paths);
-            require(paths.size() <= MOST, "at most " + MOST + " paths of polls");
+            require(paths.size() <= MOST, "at most " + MOST + " polling paths are allowed");
         }
     }
 
@@ -56,7 +56,7 @@ public record ProxyRules(
 
     public ProxyRules {
         withheld = Set.copyOf(withheld);
-        require(withheld.size() <= WITHHELD_MOST, "at most " + WITHHELD_MOST + " cookies are withheld");
+        require(withheld.size() <= WITHHELD_MOST, "at most " + WITHHELD_MOST + " cookies can be withheld from an app");
     }
 
     public ProxyRules(Prefix prefix, Host host, Optional<Marked> marked) {

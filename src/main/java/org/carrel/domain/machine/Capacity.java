@@ -8,7 +8,7 @@ import static org.carrel.domain.Require.require;
 /// @param starts   most sessions starting at once, at least 1; the rest wait in the queue
 public record Capacity(Resources total, int sessions, int starts) {
     public Capacity {
-        require(sessions >= 0, "the cap on sessions can't be negative");
-        require(starts >= 1, "at least one start at a time must be allowed");
+        require(sessions >= 0, "the session limit cannot be negative");
+        require(starts >= 1, "the limit on concurrent starts must be at least 1");
     }
 }

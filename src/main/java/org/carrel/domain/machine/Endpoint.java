@@ -7,14 +7,14 @@ public sealed interface Endpoint {
     /// @param path of a unix socket, absolute, at most 100 bytes (the kernel allows 107)
     record Unix(String path) implements Endpoint {
         public Unix {
-            require(path.startsWith("/") && path.length() <= 100, "not the path of a unix socket: " + path);
+            require(path.startsWith("/") && path.length() <= 100, "invalid Unix socket path: " + path);
         }
     }
 
     /// A port on loopback.
     record Tcp(int port) implements Endpoint {
         public Tcp {
-            require(port > 0 && port < 65536, "not a port: " + port);
+            require(port > 0 && port < 65536, "invalid port: " + port);
         }
     }
 }

@@ -10,12 +10,12 @@ public record NodeId(String value) implements Comparable<NodeId> {
     private static final Pattern SHAPE = Pattern.compile("[0-9a-f]{16}");
 
     public NodeId {
-        Require.matching(SHAPE, value, "the id of a node");
+        Require.matching(SHAPE, value, "a node ID");
     }
 
     /// @param random 8 random bytes
     public static NodeId of(byte[] random) {
-        Require.require(random.length == 8, "the id of a node needs 8 random bytes");
+        Require.require(random.length == 8, "a node ID requires 8 random bytes");
         return new NodeId(HexFormat.of().formatHex(random));
     }
 

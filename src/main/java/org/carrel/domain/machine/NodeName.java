@@ -9,7 +9,7 @@ public record NodeName(String value) {
     private static final Pattern SHAPE = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
 
     public NodeName {
-        Require.matching(SHAPE, value, "the name of a node");
+        Require.matching(SHAPE, value, "a node name");
     }
 
     @Override

@@ -11,6 +11,6 @@ public record ResourceLimits(int cpuShare, int cpuMillis, long memoryBytes) {
     public static final ResourceLimits NONE = new ResourceLimits(0, 0, 0);
 
     public ResourceLimits {
-        require(cpuShare >= 0 && cpuMillis >= 0 && memoryBytes >= 0, "limits can't be negative");
+        require(cpuShare >= 0 && cpuMillis >= 0 && memoryBytes >= 0, "resource limits cannot be negative");
     }
 }

@@ -10,7 +10,7 @@ public record Resources(int cpuMillis, long memoryBytes, int gpus) {
     public static final Resources NONE = new Resources(0, 0);
 
     public Resources {
-        require(cpuMillis >= 0 && memoryBytes >= 0 && gpus >= 0, "resources can't be negative");
+        require(cpuMillis >= 0 && memoryBytes >= 0 && gpus >= 0, "CPU, memory and GPU amounts cannot be negative");
     }
 
     public Resources(int cpuMillis, long memoryBytes) {

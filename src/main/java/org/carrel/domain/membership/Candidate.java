@@ -16,8 +16,8 @@ public record Candidate(String host, int port) implements Comparable<Candidate> 
     private static final Pattern IPV6 = Pattern.compile("[0-9A-Fa-f:.]{2,45}(%[A-Za-z0-9]{1,15})?");
 
     public Candidate {
-        if (!isHost(host)) throw new IllegalArgumentException("not a host: " + shown(host));
-        require(port > 0 && port < 65536, "not a port: " + port);
+        if (!isHost(host)) throw new IllegalArgumentException("invalid host: " + shown(host));
+        require(port > 0 && port < 65536, "invalid port: " + port);
     }
 
     private static boolean isHost(String host) {
@@ -29,8 +29,7 @@ public record Candidate(String host, int port) implements Comparable<Candidate> 
     /// doors.
     /// @throws IllegalArgumentException with a message that says what was wanted
     public static Candidate of(String text) {
-        String wanted = "must be a host, or a host and the port of its door such as 192.168.1.7:7443, not \""
-                + shown(text) + "\"";
+        String wanted = "must be a host with an optional peer port, such as 192.168.1.7:7443, not \"" + shown(text) + "\"";
         int colon = text.lastIndexOf(':');
         boolean bare = colon < 0 || text.indexOf(':') != colon && !text.startsWith("[") || text.endsWith("]");
         String host = bare ? text : text.substring(0, colon);

@@ -66,13 +66,13 @@ public final class ClusterFormation {
             return new Move.Join(
                     member.claim().address(), member.claim().island().orElseThrow());
         if (known.echoAwaited() && known.looking().compareTo(ECHO_MOST) < 0)
-            return new Move.Wait("its own announcement to come back");
-        if (known.quiet().compareTo(QUIET) < 0) return new Move.Wait("more candidates");
+            return new Move.Wait("the echo of this node's own announcement");
+        if (known.quiet().compareTo(QUIET) < 0) return new Move.Wait("more nodes to be discovered");
         for (Entry<Candidate, Asked> candidate : known.candidates().entrySet())
-            if (unheard(candidate.getValue(), known)) return new Move.Wait("an answer of " + candidate.getKey());
+            if (unheard(candidate.getValue(), known)) return new Move.Wait("a response from " + candidate.getKey());
         Optional<String> first = first(known);
         if (first.isPresent() && known.looking().compareTo(PATIENCE) < 0)
-            return new Move.Wait(first.get() + " to begin the cluster");
+            return new Move.Wait(first.get() + " to create the cluster");
         return new Move.Found();
     }
 

@@ -21,8 +21,8 @@ public record MembershipClaim(
         Candidate door,
         Optional<Island> island) {
     public MembershipClaim {
-        require(cluster.length() <= 40 && !address.isEmpty() && address.length() <= 300, "not an address: too long");
-        require(run.length() <= 64, "a run has at most 64 characters");
+        require(cluster.length() <= 40 && !address.isEmpty() && address.length() <= 300, "the node address is empty or too long, or the cluster ID is too long");
+        require(run.length() <= 64, "a run ID can have at most 64 characters");
     }
 
     /// this run, apart from the one before at the same address

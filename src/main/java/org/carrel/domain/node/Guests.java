@@ -12,14 +12,13 @@ public record Guests(int number, Resources take) {
     public static final Guests NONE = new Guests(0, Resources.NONE);
 
     public Guests {
-        require(number >= 0, "the number of guests can't be negative");
+        require(number >= 0, "the number of guests cannot be negative");
     }
 
     /// Who reads of a lack of room and sees few sessions is told of them.
     String explain(String shortage) {
         return number == 0
                 ? shortage
-                : shortage + ". " + number + (number == 1 ? " guest takes" : " guests take")
-                        + " part of it: signed in to" + " RStudio itself, beside Carrel";
+                : shortage + ". " + number + (number == 1 ? " guest is" : " guests are") + " also using this server, signed in to RStudio directly instead of through Carrel";
     }
 }

@@ -18,7 +18,7 @@ public record Metadata(Map<String, String> entries) {
     private static final Pattern KEY = Pattern.compile("[a-z0-9._-]{1,64}");
 
     public Metadata {
-        require(entries.size() <= MOST, "a node remembers at most " + MOST + " entries; remove some first");
+        require(entries.size() <= MOST, "a node can store at most " + MOST + " metadata entries; remove some first");
         entries.forEach(Metadata::check);
         entries = Map.copyOf(entries);
     }
@@ -30,7 +30,7 @@ public record Metadata(Map<String, String> entries) {
 
         public Change {
             set.forEach(Metadata::check);
-            remove.forEach(key -> Require.matching(KEY, key, "the key of an entry"));
+            remove.forEach(key -> Require.matching(KEY, key, "a metadata key"));
             set = Map.copyOf(set);
             remove = Set.copyOf(remove);
         }
@@ -53,12 +53,12 @@ public record Metadata(Map<String, String> entries) {
     }
 
     private static void check(String key, String value) {
-        Require.matching(KEY, key, "the key of an entry");
+        Require.matching(KEY, key, "a metadata key");
         require(
                 value.length() <= VALUE_MOST,
                 "the value of " + key + " must have at most " + VALUE_MOST + " characters, not " + value.length());
         require(
                 value.chars().noneMatch(Character::isISOControl),
-                "the value of " + key + " must have no control characters");
+                "the value of " + key + " must not contain control characters");
     }
 }

@@ -104,7 +104,7 @@ final class NodeChange {
 
     private NodeAnswer share(NodeEvent.Share share) {
         Optional<Session> session = sessions.session(share.id()).filter(it -> it.state() instanceof Ready);
-        if (session.isEmpty()) return new NodeAnswer.Impossible("this session doesn't run; nobody else can be let in");
+        if (session.isEmpty()) return new NodeAnswer.Impossible("this session is not running; no one else can join it");
         Sharing before = session.get().sharing();
         return switch (before.on(share.change(), share.by(), session.get().owner(), now)) {
             case Sharing.Outcome.Refused(var why) -> new NodeAnswer.Impossible(why);
@@ -139,8 +139,7 @@ final class NodeChange {
         List<Waiter<Resources>> before = before(request, waited);
         if (hasRoom(request.key(), demand, before)) return Optional.empty();
         int ahead = before.size();
-        return Optional.of("what is free on " + rules.node() + " goes to " + ahead
-                + (ahead == 1 ? " user who has" : " users who have") + " waited longer");
+        return Optional.of("the free capacity on " + rules.node() + " is reserved for " + ahead + (ahead == 1 ? " user who has" : " users who have") + " waited longer");
     }
 
     private NodeAnswer grant(NodeEvent.Begin begin, IdempotencyKey request) {

@@ -27,11 +27,11 @@ public record NodeRules(
         List<String> gpus) {
     public NodeRules {
         gpus = List.copyOf(gpus);
-        require(gpus.size() == capacity.total().gpus(), "each GPU of a node has a name");
-        require(isPositive(reservationLife), "a reservation must live more than 0");
-        require(isPositive(launchGrace), "the grace of a launch must be more than 0");
-        require(isPositive(stopPatience), "the patience of a stop must be more than 0");
-        require(!endedKept.isNegative(), "the time an ended session is kept can't be negative");
+        require(gpus.size() == capacity.total().gpus(), "every GPU of a node must have a name");
+        require(isPositive(reservationLife), "the reservation lifetime must be greater than 0");
+        require(isPositive(launchGrace), "the launch grace period must be greater than 0");
+        require(isPositive(stopPatience), "the stop timeout must be greater than 0");
+        require(!endedKept.isNegative(), "the retention time for ended sessions cannot be negative");
         require(endedMost >= 1, "at least one ended session must be kept");
     }
 

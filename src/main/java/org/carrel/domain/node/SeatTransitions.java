@@ -28,7 +28,7 @@ import org.carrel.domain.user.Owner.Role;
 /// Who sits where, in one step of a node: users who share a session of their app (docs/adr/0040).
 final class SeatTransitions {
     private static final End LEFT = new End.Stopped("this node: its last user has gone");
-    private static final End UNKNOWN = new End.Lost("nothing is known of the session it shared");
+    private static final End UNKNOWN = new End.Lost("the shared session no longer exists");
     private static final int NUMBERS = 1000;
 
     private final SessionTransitions sessions;

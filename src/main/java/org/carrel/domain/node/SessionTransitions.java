@@ -173,7 +173,7 @@ final class SessionTransitions {
     }
 
     SessionId unused(SessionId id) {
-        if (entries.containsKey(id)) throw new IllegalStateException("the id " + id + " was given out twice");
+        if (entries.containsKey(id)) throw new IllegalStateException("session ID " + id + " was issued twice");
         return id;
     }
 
@@ -349,14 +349,12 @@ final class SessionTransitions {
 
     private End expired(int ahead) {
         return new End.Failed(
-                "its turn to start did not come within " + DurationFormat.words(rules.reservationLife()) + ": "
-                        + (ahead == 0 ? "the starts before it took too long" : ahead + " others were still before it")
-                        + "; try again later",
+                "the session timed out after " + DurationFormat.words(rules.reservationLife()) + " in the start queue: " + (ahead == 0 ? "earlier sessions took too long to start" : ahead + " other sessions were still ahead of it") + "; try again later",
                 List.of());
     }
 
     private void overdue(Entry entry, Optional<Workload> workload) {
-        End late = new End.Failed("not ready in " + DurationFormat.words(entry.startTimeout()), List.of());
+        End late = new End.Failed("the app was not ready within " + DurationFormat.words(entry.startTimeout()), List.of());
         if (workload.isPresent() || entry.isSeat()) stop(entry.session().id(), late);
         else if (entry.doomed().isPresent()) end(entry, entry.doomed().get(), Optional.empty());
         else doom(entry, late);

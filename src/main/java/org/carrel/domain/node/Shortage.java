@@ -18,16 +18,13 @@ final class Shortage {
         Resources free = capacity.total().minus(load.committed());
         List<String> missing = new ArrayList<>();
         if (load.live() >= capacity.sessions())
-            missing.add("all " + capacity.sessions() + " places for sessions are taken");
+            missing.add("all " + capacity.sessions() + " session slots are in use");
         if (demand.memoryBytes() > free.memoryBytes())
-            missing.add(memory(demand.memoryBytes()) + " of memory is needed and " + memory(free.memoryBytes()) + " of "
-                    + memory(capacity.total().memoryBytes()) + " is free");
+            missing.add(memory(demand.memoryBytes()) + " of memory is needed, but only " + memory(free.memoryBytes()) + " of " + memory(capacity.total().memoryBytes()) + " is free");
         if (demand.cpuMillis() > free.cpuMillis())
-            missing.add(cores(demand.cpuMillis()) + " is needed and " + cores(free.cpuMillis()) + " of "
-                    + cores(capacity.total().cpuMillis()) + " is free");
+            missing.add(cores(demand.cpuMillis()) + " of CPU is needed, but only " + cores(free.cpuMillis()) + " of " + cores(capacity.total().cpuMillis()) + " is free");
         if (demand.gpus() > free.gpus())
-            missing.add(gpus(demand.gpus()) + " needed and " + free.gpus() + " of "
-                    + capacity.total().gpus() + " free");
+            missing.add(gpus(demand.gpus()) + " needed, but only " + free.gpus() + " of " + capacity.total().gpus() + (free.gpus() == 1 ? " is free" : " are free"));
         return Optional.of(rules.node() + " is full: " + String.join("; ", missing)
                 + ". Stop a session that is no longer needed, or try again later");
     }
@@ -36,11 +33,9 @@ final class Shortage {
     static Optional<String> forEver(NodeRules rules, Resources demand) {
         Capacity capacity = rules.capacity();
         if (capacity.sessions() == 0)
-            return Optional.of(rules.node() + " takes no sessions at all; raise node.capacity.sessions");
+            return Optional.of(rules.node() + " is configured to run no sessions; raise node.capacity.sessions");
         if (demand.fitsIn(capacity.total())) return Optional.empty();
-        return Optional.of("a session needs " + shown(demand) + " and " + rules.node() + " gives all its sessions "
-                + "together " + shown(capacity.total())
-                + "; lower the demand of the app or raise node.capacity");
+        return Optional.of("a session needs " + shown(demand) + ", but the total capacity of " + rules.node() + " is " + shown(capacity.total()) + "; lower the app's resource requirements or raise node.capacity");
     }
 
     private static String shown(Resources resources) {

@@ -14,20 +14,20 @@ public final class Eligibility {
         if (placementRequest
                 .chosen()
                 .filter(node -> !node.equals(knownNode.name()))
-                .isPresent()) return Optional.of("is not the machine that was chosen");
+                .isPresent()) return Optional.of("is not the selected server");
         if (placementRequest.home() instanceof HomeLocation.Local(var home)
                 && home.filter(node -> !node.equals(knownNode.name())).isPresent())
             return Optional.of(
-                    "is not where the files of " + placementRequest.key().owner() + " are");
-        if (!knownNode.isUp()) return Optional.of("does not answer");
+                    "does not have the home directory of " + placementRequest.key().owner());
+        if (!knownNode.isUp()) return Optional.of("is not responding");
         if (knownNode.draining()) return Optional.of("is being drained");
         if (!knownNode.apps().contains(placementRequest.key().app()))
             return Optional.of("does not have " + placementRequest.key().app());
         for (Map.Entry<String, String> label : new TreeMap<>(placementRequest.labels()).entrySet())
             if (!label.getValue().equals(knownNode.labels().get(label.getKey())))
-                return Optional.of("is not " + label.getKey() + "=" + label.getValue());
+                return Optional.of("does not have the label " + label.getKey() + "=" + label.getValue());
         if (!knownNode.load().everFits(placementRequest.demand()))
-            return Optional.of("is too small for it even when empty");
+            return Optional.of("is too small for this app");
         return Optional.empty();
     }
 
@@ -38,9 +38,7 @@ public final class Eligibility {
                 .flatMap(knownNode -> of(knownNode, placementRequest).map(why -> knownNode.name() + " " + why).stream())
                 .toList();
         String shown = String.join(", ", reasons.subList(0, Math.min(3, reasons.size())));
-        String more = reasons.size() > 3 ? ", and so on for " + (reasons.size() - 3) + " others" : "";
-        return "no machine can take " + placementRequest.key().app() + " now: "
-                + (reasons.isEmpty() ? "none is known" : shown + more)
-                + "; look at the machines, or try again later";
+        String more = reasons.size() > 3 ? ", and " + (reasons.size() - 3) + " more" : "";
+        return "no server can run " + placementRequest.key().app() + " right now: " + (reasons.isEmpty() ? "no servers were found" : shown + more) + "; check the servers, or try again later";
     }
 }

@@ -76,12 +76,12 @@ final class PlacementChange {
                 if (phase instanceof Pausing) phase = new Pausing(now);
             }
             case PlacementEvent.Renew() -> renewed = now;
-            case PlacementEvent.Leave() -> giveUp("its user has left", NodeEvent.Extent.LINE);
-            case PlacementEvent.Cancel() -> giveUp("its user has called it off", NodeEvent.Extent.ALL);
+            case PlacementEvent.Leave() -> giveUp("the user left the queue", NodeEvent.Extent.LINE);
+            case PlacementEvent.Cancel() -> giveUp("the user canceled the start", NodeEvent.Extent.ALL);
             case PlacementEvent.Tick() -> {}
         }
         if (isPast(renewed.plus(PlacementState.TICKET_LIFE)))
-            giveUp("nobody waited for it any more", NodeEvent.Extent.LINE);
+            giveUp("the client stopped waiting for the session", NodeEvent.Extent.LINE);
         passTime();
     }
 
@@ -160,7 +160,7 @@ final class PlacementChange {
         switch (answer) {
             case NodeAnswer.Granted(var session) -> placed(at, session, true);
             case NodeAnswer.Existing(var session) -> placed(at, session, false);
-            case NodeAnswer.Withdrawn() -> giveUp("this request was called off before", NodeEvent.Extent.LINE);
+            case NodeAnswer.Withdrawn() -> giveUp("this request was already canceled", NodeEvent.Extent.LINE);
             case NodeAnswer.Superseded(var by) -> superseded(at, by, reserving.given());
             case NodeAnswer.Restarted(var epoch) -> again(at, reserving.given());
             case NodeAnswer.Full full -> nextAfter(reserving);
@@ -207,7 +207,7 @@ final class PlacementChange {
         if (holder.isPresent()) {
             placed(holder.get().node(), holder.get().session(), false);
         } else if (asking.reports().values().stream().anyMatch(Report::calledOff)) {
-            giveUp("this request was called off before", NodeEvent.Extent.LINE);
+            giveUp("this request was already canceled", NodeEvent.Extent.LINE);
         } else if (later.isPresent()) {
             lastToken = Math.max(lastToken, later.get().number());
             endToken(asking.given());
@@ -258,7 +258,7 @@ final class PlacementChange {
             String why = knownNodes
                     .member(home.get())
                     .flatMap(member -> Eligibility.of(member, wanted))
-                    .orElse("is no member any more");
+                    .orElse("is no longer in the cluster");
             stage = new PlacementStage.HomeAway(home.get(), why);
             pause(PlacementState.AGAIN);
         } else
@@ -460,7 +460,7 @@ final class PlacementChange {
     }
 
     private PlacementCall withdraw(NodeEvent.Extent extent) {
-        End because = new End.Stopped(wanted.key().owner() + ", before it was shown");
+        End because = new End.Stopped(wanted.key().owner() + ", who canceled the start");
         return new PlacementCall.Withdraw(new NodeEvent.Withdraw(wanted.key(), request.once(), extent, because));
     }
 

@@ -32,7 +32,7 @@ public sealed interface PlacementStage {
 
         @Override
         public String sentence() {
-            return "the machines have not all answered yet; ask again in a moment";
+            return "some servers have not responded yet; try again in a moment";
         }
     }
 
@@ -46,8 +46,7 @@ public sealed interface PlacementStage {
 
         @Override
         public String sentence() {
-            return "all machines that could take it are full, and you are number " + position
-                    + " in line; it begins as soon as there is room";
+            return "all servers that can run this app are full, and you are number " + position + " in line; your session will start as soon as there is room";
         }
     }
 
@@ -61,8 +60,7 @@ public sealed interface PlacementStage {
 
         @Override
         public String sentence() {
-            return limit.taken() + (limit.most() == 1 ? " is taken" : " are taken") + ", and you are number " + position
-                    + " in line; it begins as soon as one of them has ended";
+            return limit.taken() + (limit.most() == 1 ? " is in use" : " are in use") + ", and you are number " + position + " in line; your session will start when another session ends";
         }
     }
 
@@ -77,8 +75,7 @@ public sealed interface PlacementStage {
         @Override
         public String sentence() {
             return nodes.stream().map(NodeName::value).collect(Collectors.joining(" or "))
-                    + " may have this session and " + (nodes.size() == 1 ? "doesn't" : "don't")
-                    + " answer; wait for it, or start elsewhere and leave what is there";
+                    + " may be running this session but " + (nodes.size() == 1 ? "is" : "are") + " not responding; wait, or start a new session on" + " another server and abandon the old session";
         }
     }
 
@@ -92,7 +89,7 @@ public sealed interface PlacementStage {
 
         @Override
         public String sentence() {
-            return "your files are on " + node + ", which " + why + "; it begins there as soon as it can";
+            return "your files are on " + node + ", which " + why + "; your session will start on that server as soon as possible";
         }
     }
 
@@ -104,7 +101,7 @@ public sealed interface PlacementStage {
 
         @Override
         public String sentence() {
-            return "nothing is waited for any more";
+            return "the request is no longer waiting";
         }
     }
 }

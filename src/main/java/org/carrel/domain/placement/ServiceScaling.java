@@ -28,7 +28,7 @@ public record ServiceScaling(int missing, List<NodeName> candidates, List<NodeNa
     /// @param wanted  0 to 1000
     public static ServiceScaling of(
             KnownNodes knownNodes, PlacementRequest placementRequest, Set<NodeName> running, int wanted) {
-        require(wanted >= 0 && wanted <= MOST, "a service has 0 to " + MOST + " copies, not " + wanted);
+        require(wanted >= 0 && wanted <= MOST, "a service must have 0 to " + MOST + " replicas, not " + wanted);
         int missing = Math.max(0, wanted - running.size());
         int tooMany = Math.max(0, running.size() - wanted);
         List<NodeName> candidates = knownNodes.candidates(placementRequest).stream()
@@ -54,7 +54,7 @@ public record ServiceScaling(int missing, List<NodeName> candidates, List<NodeNa
                 .flatMap(member -> Eligibility.of(member, placementRequest)
                         .or(() -> member.load().fits(placementRequest.demand())
                                 ? java.util.Optional.empty()
-                                : java.util.Optional.of("has no room"))
+                                : java.util.Optional.of("has no free capacity"))
                         .map(why -> member.name() + " " + why)
                         .stream())
                 .limit(3)

@@ -22,8 +22,8 @@ public record EngineGuarantees(Duration round, Duration lag) {
     public static final Duration MOST_LAG = Duration.ofHours(1);
 
     public EngineGuarantees {
-        require(lag.toSeconds() >= 1, "the lag of an engine must be 1 s or more");
-        require(round.compareTo(lag.multipliedBy(2)) > 0, "a round must be longer than twice the lag");
+        require(lag.toSeconds() >= 1, "the lag of a pool engine must be at least 1 s");
+        require(round.compareTo(lag.multipliedBy(2)) > 0, "a pool engine's round must be longer than twice its lag");
     }
 
     /// The same, with another lag.

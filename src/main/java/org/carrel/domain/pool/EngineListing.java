@@ -50,7 +50,7 @@ record EngineListing(EngineGuarantees engine, Instant asked, Instant now) {
                         booting.boot(booting.bound(), rentedMachine.began());
                     default -> taken;
                 };
-            case ENDED -> throw new IllegalStateException(rentedMachine.token() + " has ended and is there");
+            case ENDED -> throw new IllegalStateException(rentedMachine.token() + " is listed as present but has been terminated");
         };
         return slot.in(next).with(rentedMachine.notes());
     }
@@ -79,7 +79,7 @@ record EngineListing(EngineGuarantees engine, Instant asked, Instant now) {
     }
 
     private Terminating ending(Taken taken) {
-        return new Terminating(taken.token(), "it was ended from outside", now);
+        return new Terminating(taken.token(), "the machine was terminated outside Carrel", now);
     }
 
     /// What exists is in each list that is asked for later than `lag` after it began.

@@ -5,7 +5,7 @@ import static org.carrel.domain.Require.require;
 /// The how manieth machine of a slot it is, counted from 1 in each round (`EngineGuarantees`).
 public record Generation(long round, int number) implements Comparable<Generation> {
     public Generation {
-        require(round >= 0 && number >= 1, "there is no generation " + round + "-" + number);
+        require(round >= 0 && number >= 1, "invalid generation: " + round + "-" + number);
     }
 
     static Generation first(long round) {

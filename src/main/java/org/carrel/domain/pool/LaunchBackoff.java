@@ -13,10 +13,10 @@ record LaunchBackoff(int refusals, Instant until, String why) {
 
     LaunchBackoff refused(Refusal refusal, Instant now) {
         return switch (refusal) {
-            case THROTTLED -> longer(Duration.ofSeconds(2), now, "the engine is asked too often");
-            case CAPACITY -> longer(Duration.ofSeconds(10), now, "the engine has no such machine to give just now");
+            case THROTTLED -> longer(Duration.ofSeconds(2), now, "the cloud provider is rate limiting requests");
+            case CAPACITY -> longer(Duration.ofSeconds(10), now, "the cloud provider has no capacity for this machine type");
             case IMPOSSIBLE ->
-                longer(Duration.ofMinutes(1), now, "the engine refuses the pool's settings; its log says why");
+                longer(Duration.ofMinutes(1), now, "the cloud provider rejected the pool's settings; see the log for the reason");
             // it can be asked again at once: the token makes it safe
             case UNANSWERED, OTHERWISE -> this;
         };
@@ -30,7 +30,7 @@ record LaunchBackoff(int refusals, Instant until, String why) {
 
     Optional<String> hindrance(Instant now) {
         return until.isAfter(now)
-                ? Optional.of(why + "; it is asked again in " + DurationFormat.words(Duration.between(now, until)))
+                ? Optional.of(why + "; the next attempt is in " + DurationFormat.words(Duration.between(now, until)))
                 : Optional.empty();
     }
 }

@@ -20,7 +20,7 @@ public sealed interface MachineOrder {
     ///               stopped from outside: such a call could come late, when it has been started for somebody
     record Retire(Optional<UserId> holder, Duration unused, boolean rests) implements MachineOrder {
         public Retire {
-            require(!unused.isNegative(), "a time without use can't be negative");
+            require(!unused.isNegative(), "the idle time cannot be negative");
         }
     }
 }

@@ -135,7 +135,7 @@ final class PoolChange {
         line = line.without(user);
         for (Slot slot : List.copyOf(slots.all()))
             if (slot.state() instanceof Assigned assigned && assigned.user().equals(user))
-                slots.drain(assigned.token(), user + " gave it back", Duration.ZERO, false);
+                slots.drain(assigned.token(), user + " released the machine", Duration.ZERO, false);
     }
 
     private void settle() {

@@ -9,12 +9,12 @@ import java.util.Optional;
 /// @param coming    so many will soon
 /// @param hindrance why fewer are launched than are wanted
 public record PoolPlan(int warm, String because, int free, int coming, Optional<String> hindrance) {
-    static final PoolPlan NONE = new PoolPlan(0, "the engine hasn't been heard yet", 0, 0, Optional.empty());
+    static final PoolPlan NONE = new PoolPlan(0, "the cloud provider has not responded yet", 0, 0, Optional.empty());
 
     /// For the pool's page.
     public String sentence() {
         String now = free + " ready" + (coming == 0 ? "" : ", " + coming + " starting");
-        return warm + " warm because " + because + " (" + now + ")"
-                + hindrance.map(why -> ". No more are launched: " + why).orElse("");
+        return warm + " kept warm because " + because + " (" + now + ")"
+                + hindrance.map(why -> ". Launching is paused: " + why).orElse("");
     }
 }

@@ -43,7 +43,7 @@ public record PoolRules(
                 Duration.ofMinutes(10), 60, Duration.ofMinutes(15), Duration.ofMinutes(15), Duration.ofMinutes(10));
 
         public Pace {
-            require(launches >= 1, "at least one launch a minute must be allowed");
+            require(launches >= 1, "the launch rate must be at least 1 per minute");
         }
     }
 
@@ -54,18 +54,18 @@ public record PoolRules(
         public static final Cost NONE = new Cost(0, Optional.empty());
 
         public Cost {
-            require(hour >= 0 && ceiling.orElse(0L) >= 0, "a cost can't be negative");
+            require(hour >= 0 && ceiling.orElse(0L) >= 0, "a cost cannot be negative");
         }
     }
 
     public PoolRules {
         expected = List.copyOf(expected);
-        require(max >= 1 && max <= SlotToken.SLOTS_MOST, "a pool has 1 to 1000 machines, not " + max);
-        require(minFree >= 0 && minFree <= max, "min-free must be 0 to " + max + ", not " + minFree);
-        require(stopped >= 0, "the number of stopped machines can't be negative");
-        require(expected.size() <= 1000, "a calendar has 1000 entries at most");
+        require(max >= 1 && max <= SlotToken.SLOTS_MOST, "a pool must have 1 to 1000 machines, not " + max);
+        require(minFree >= 0 && minFree <= max, "min-free must be between 0 and " + max + ", not " + minFree);
+        require(stopped >= 0, "the number of stopped machines cannot be negative");
+        require(expected.size() <= 1000, "a pool calendar can have at most 1000 entries");
         require(
                 binding == Binding.BY_CLAIM || minFree == 0 && stopped == 0,
-                "machines without an agent inside can't wait for users: min-free must be 0");
+                "min-free must be 0, because machines that do not run Carrel's agent cannot be kept warm");
     }
 }

@@ -47,7 +47,7 @@ public record Rental(
     public Rental {
         groups = List.copyOf(groups);
         tags = Map.copyOf(tags);
-        require(!image.isEmpty() && !type.isEmpty(), "a machine needs an image and a type");
+        require(!image.isEmpty() && !type.isEmpty(), "a machine requires an image and an instance type");
     }
 
     /// The same with another key.

@@ -48,7 +48,7 @@ final class ScaleIn {
                         rules,
                         slots,
                         slot,
-                        "there have been " + tooMany + " too many for "
+                        "the pool had " + tooMany + " more than it needed for "
                                 + DurationFormat.words(Duration.between(since, now))));
         return Optional.of(since);
     }
@@ -57,7 +57,7 @@ final class ScaleIn {
     private static void beyondTheEnd(PoolRules rules, SlotTransitions slots) {
         for (Slot slot : List.copyOf(slots.all()))
             if (slot.number() > rules.max() && slot.state() instanceof Ready ready)
-                slots.drain(ready.token(), "the pool has " + rules.max() + " slots now", Duration.ZERO, false);
+                slots.drain(ready.token(), "the pool was reduced to " + rules.max() + " slots", Duration.ZERO, false);
     }
 
     private static void replace(SlotTransitions slots, Set<SlotToken> outdated, int wanted) {
@@ -68,7 +68,7 @@ final class ScaleIn {
                 .filter(outdated::contains)
                 .findFirst()
                 .ifPresent(token ->
-                        slots.drain(token, "it was launched with other settings than today's", Duration.ZERO, false));
+                        slots.drain(token, "the machine was launched with outdated settings", Duration.ZERO, false));
     }
 
     private static List<Slot> free(SlotTransitions slots) {

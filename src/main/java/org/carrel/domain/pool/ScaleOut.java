@@ -60,7 +60,7 @@ final class ScaleOut {
             if (hindrance.isPresent()) return hindrance;
             Optional<Slot> stopped = bound.isPresent() ? Optional.empty() : stopped();
             Optional<Slot> slot = stopped.or(() -> empty(bound));
-            if (slot.isEmpty()) return Optional.of("all " + rules.max() + " machines of the pool are in use");
+            if (slot.isEmpty()) return Optional.of("all " + rules.max() + " machines in the pool are in use");
             if (slot.get().state() instanceof Stopped rested) slots.start(slot.get(), rested);
             else slots.launch(slot.get(), bound);
             launches.add(now);
@@ -92,7 +92,7 @@ final class ScaleOut {
 
     private Optional<String> hindrance() {
         if (launches.size() >= rules.pace().launches())
-            return Optional.of(rules.pace().launches() + " were launched within a minute, which is the most allowed");
+            return Optional.of(rules.pace().launches() + " machines were launched in the last minute, which is the limit");
         return launchBackoff
                 .hindrance(now)
                 .or(() -> circuitBreaker.hindrance(count(true), now))
@@ -105,8 +105,7 @@ final class ScaleOut {
         long ceiling = rules.cost().ceiling().get();
         long already = spent.getAsLong();
         if (already + (count(false) + 1) * rules.cost().hour() <= ceiling) return Optional.empty();
-        return Optional.of("this month has cost " + Spending.money(already) + " of at most " + Spending.money(ceiling)
-                + ", and what runs needs the rest. Raise the pool's ceiling or wait for the next month");
+        return Optional.of("usage this month has cost " + Spending.money(already) + " of the " + Spending.money(ceiling) + " allowed, and running machines need the rest. Raise" + " the pool's ceiling or wait until next month");
     }
 
     private int count(boolean onlyUnready) {

@@ -29,22 +29,21 @@ record ScalingTarget(int warm, String because, boolean isSteady) {
 
     static ScalingTarget of(PoolRules rules, Collection<Slot> slots, Rush rush, Instant now) {
         if (rules.binding() == PoolRules.Binding.AT_LAUNCH)
-            return new ScalingTarget(0, "each machine is launched for its user", false);
+            return new ScalingTarget(0, "each machine is launched on demand for its user", false);
         List<ExpectedUsers> open = open(rules, now);
         int expected = stillExpected(rules, slots, now);
         ScalingTarget scalingTarget = rules.minFree() == 0
-                ? new ScalingTarget(0, "none has to be", false)
-                : new ScalingTarget(
-                        rules.minFree(), "at least " + rules.minFree() + " always " + isOrAre(rules.minFree()), false);
+                ? new ScalingTarget(0, "min-free is 0", false)
+                : new ScalingTarget(rules.minFree(), "min-free is " + rules.minFree(), false);
         if (expected > scalingTarget.warm)
             scalingTarget = new ScalingTarget(expected, because(open, expected, now), true);
         if (rush.warm() > scalingTarget.warm)
             scalingTarget = new ScalingTarget(
-                    rush.warm(), rush.came() + " users came within " + DurationFormat.words(PoolLine.LATELY), true);
+                    rush.warm(), rush.came() + " users arrived in the last " + DurationFormat.words(PoolLine.LATELY), true);
         boolean isSteady = !open.isEmpty() || rush.warm() > 0;
         return scalingTarget.warm > rules.max()
                 ? new ScalingTarget(
-                        rules.max(), scalingTarget.because + ", and the pool has no more than " + rules.max(), isSteady)
+                        rules.max(), scalingTarget.because + ", and the pool is limited to " + rules.max(), isSteady)
                 : new ScalingTarget(scalingTarget.warm, scalingTarget.because, isSteady);
     }
 
@@ -78,12 +77,8 @@ record ScalingTarget(int warm, String because, boolean isSteady) {
                 .map(ExpectedUsers::from)
                 .min(Comparator.naturalOrder())
                 .orElseThrow();
-        String when = from.isAfter(now) ? ", which begins in " + DurationFormat.words(Duration.between(now, from)) : "";
-        String came = still == users ? "" : "; " + (users - still) + " of them are here";
+        String when = from.isAfter(now) ? ", starting in " + DurationFormat.words(Duration.between(now, from)) : "";
+        String came = still == users ? "" : "; " + (users - still) + " of them have arrived";
         return users + " users are expected for " + titles + when + came;
-    }
-
-    private static String isOrAre(int number) {
-        return number == 1 ? "is" : "are";
     }
 }

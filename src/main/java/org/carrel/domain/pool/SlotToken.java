@@ -17,8 +17,8 @@ public record SlotToken(String pool, int slot, Generation generation) {
     private static final Pattern TEXT = Pattern.compile("carrel-(" + NAME + ")-([0-9]{1,4})-([0-9]{1,9})-([0-9]{1,6})");
 
     public SlotToken {
-        require(NAME.matcher(pool).matches(), "a pool's name must match " + NAME);
-        require(slot >= 1 && slot <= SLOTS_MOST, "a slot is 1 to " + SLOTS_MOST + ", not " + slot);
+        require(NAME.matcher(pool).matches(), "a pool name must match " + NAME);
+        require(slot >= 1 && slot <= SLOTS_MOST, "the slot number must be between 1 and " + SLOTS_MOST + ", not " + slot);
     }
 
     /// At most 64 characters of ASCII, as an EC2 client token must be.

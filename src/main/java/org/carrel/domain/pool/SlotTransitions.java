@@ -27,7 +27,7 @@ import org.carrel.domain.user.UserId;
 final class SlotTransitions {
     /// So many orders in a row without an answer: the agent inside is no more.
     private static final int SILENT_MOST = 5;
-    private static final String RETIRED = "an administrator retired it";
+    private static final String RETIRED = "an administrator retired the machine";
     /// More than clocks and boots differ.
     private static final Duration MARGIN = Duration.ofMinutes(1);
     /// For a user's machine that doesn't answer, where nothing is said of idleness.
@@ -118,7 +118,7 @@ final class SlotTransitions {
             case Ownership.Held(var user) -> held(slot, taken, user, use);
             case Ownership.Resting() -> resting(slot, taken);
             case Ownership.Retired() -> {
-                String why = taken instanceof Draining draining ? draining.why() : "it was let go";
+                String why = taken instanceof Draining draining ? draining.why() : "the machine was retired";
                 put(slot);
                 terminate(slot, taken.end(why));
             }
@@ -130,7 +130,7 @@ final class SlotTransitions {
         else if (!(taken instanceof Booting booting)) put(slot.in(taken.boot(Optional.empty(), now)));
         else {
             put(slot.in(booting.ours(true)));
-            if (isOverdue(booting.since())) drain(booting.token(), "it never got ready", Duration.ZERO, false);
+            if (isOverdue(booting.since())) drain(booting.token(), "the machine never became ready", Duration.ZERO, false);
         }
     }
 
@@ -164,7 +164,7 @@ final class SlotTransitions {
 
     private void held(Slot slot, Taken taken, UserId user, UseSignals use) {
         if (holder(slot, taken).filter(known -> !known.equals(user)).isPresent()) {
-            terminate(slot, taken.end("it says that it is another user's now"));
+            terminate(slot, taken.end("the machine reports that it belongs to another user"));
             return;
         }
         IdleVerdict verdict = IdleDecision.judge(rules.idle(), use, now);
@@ -179,18 +179,18 @@ final class SlotTransitions {
                     .filter(life -> use.age().compareTo(life) >= 0)
                     .isPresent();
             drain(token, why, isOld ? Duration.ZERO : rules.idle().after().orElse(Duration.ZERO), false);
-        } else if (neverCame) drain(token, user + " never came", rules.pace().neverCame(), false);
+        } else if (neverCame) drain(token, user + " never connected to the machine", rules.pace().neverCame(), false);
     }
 
     private void resting(Slot slot, Taken taken) {
         if (!(taken instanceof Draining draining)) {
             Draining rests =
-                    new Draining(taken.token(), Optional.empty(), "it switches itself off", Duration.ZERO, true, now);
+                    new Draining(taken.token(), Optional.empty(), "the machine is shutting itself down", Duration.ZERO, true, now);
             put(slot.in(rests));
         } else if (draining.rests()
                 && draining.since().plus(rules.engine().lag()).isBefore(now)) {
             put(slot);
-            drain(taken.token(), "it didn't switch itself off", Duration.ZERO, false);
+            drain(taken.token(), "the machine failed to shut itself down", Duration.ZERO, false);
         } else put(slot);
     }
 
@@ -213,7 +213,7 @@ final class SlotTransitions {
             terminate(
                     slot,
                     taken.end(
-                            "it hasn't answered since " + slot.contact().since().orElse(now)));
+                            "the machine has not responded since " + slot.contact().since().orElse(now)));
         else if (slot.contact().silent() > 2)
             switch (taken) {
                 case Offered offered -> put(slot.in(offered.back()));

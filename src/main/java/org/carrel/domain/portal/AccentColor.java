@@ -28,7 +28,7 @@ public record AccentColor(int rgb) {
     public record Shades(AccentColor accent, AccentColor strong, AccentColor wash, AccentColor onAccent) {}
 
     public AccentColor {
-        require(rgb >= BLACK && rgb <= WHITE, "not a colour: " + rgb);
+        require(rgb >= BLACK && rgb <= WHITE, "invalid color: " + rgb);
     }
 
     /// `#14634a`

@@ -33,10 +33,10 @@ public record Notice(
     public Notice {
         require(
                 isText(text) && translations.values().stream().allMatch(Notice::isText),
-                "a notice has 1 to " + MOST + " characters");
+                "a notice must have 1 to " + MOST + " characters");
         require(
                 from.isEmpty() || until.isEmpty() || from.get().isBefore(until.get()),
-                "a notice begins before it ends");
+                "a notice must start before it ends");
         translations = Map.copyOf(translations);
     }
 

@@ -22,13 +22,13 @@ public record Permissions(Set<UserId> owners, boolean everybody, Set<UserId> use
         owners = Set.copyOf(owners);
         users = Set.copyOf(users);
         groups = Set.copyOf(groups);
-        require(!owners.isEmpty(), "an app needs an owner");
+        require(!owners.isEmpty(), "an app must have at least one owner");
         require(
                 Math.max(owners.size(), Math.max(users.size(), groups.size())) <= MOST,
-                "at most " + MOST + " owners, users and groups can be named; for more people name their group");
+                "at most " + MOST + " owners, users and groups can be listed; use a group to include more people");
         require(
                 groups.stream().allMatch(group -> !group.isBlank() && group.length() <= GROUP_MOST),
-                "the name of a group has 1 to " + GROUP_MOST + " characters");
+                "a group name must have 1 to " + GROUP_MOST + " characters");
     }
 
     public static Permissions onlyOf(UserId publisher) {

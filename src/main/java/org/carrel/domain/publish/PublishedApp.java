@@ -36,7 +36,7 @@ public record PublishedApp(
     private static final Pattern GUID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
     public PublishedApp {
-        Require.matching(GUID, guid, "the GUID of an app");
+        Require.matching(GUID, guid, "an app GUID");
     }
 
     /// Its publisher's alone, and without a version.

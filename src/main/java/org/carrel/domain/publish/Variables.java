@@ -29,7 +29,7 @@ public record Variables(Map<String, Stamped<Optional<SecretValue>>> byName) {
     public Variables {
         byName = Map.copyOf(byName);
         for (String name : byName.keySet())
-            require(NAME.matcher(name).matches(), "the name of a variable is letters, digits and _, first no digit");
+            require(NAME.matcher(name).matches(), "a variable name can contain only letters, digits and _, and cannot start with a digit");
     }
 
     public SortedMap<String, SecretValue> values() {
@@ -62,13 +62,13 @@ public record Variables(Map<String, Stamped<Optional<SecretValue>>> byName) {
         });
         Variables changed = pruned(next);
         Map<String, SecretValue> values = changed.values();
-        require(values.size() <= MOST, "an app has at most " + MOST + " variables");
+        require(values.size() <= MOST, "an app can have at most " + MOST + " variables");
         int characters = 0;
         for (var one : values.entrySet()) {
-            require(one.getValue().value().indexOf('\0') < 0, "the value of " + one.getKey() + " holds a zero byte");
+            require(one.getValue().value().indexOf('\0') < 0, "the value of " + one.getKey() + " contains a null byte");
             characters += one.getKey().length() + one.getValue().value().length();
         }
-        require(characters <= CHARACTERS_MOST, "the variables of an app may have 32 KiB together");
+        require(characters <= CHARACTERS_MOST, "the total size of an app's variables cannot exceed 32 KiB");
         return changed;
     }
 

@@ -24,10 +24,10 @@ public record Grant(String id, UserId user, Duration time, int sessions, Instant
     private static final String KEY = "grant.";
 
     public Grant {
-        require(id.matches("[a-z0-9]{1,16}"), "not the id of a grant: " + id);
-        require(!time.isNegative() && time.compareTo(TIME_MOST) <= 0, "a grant gives 60 days a week at most");
-        require(sessions >= 0 && sessions <= SESSIONS_MOST, "a grant gives " + SESSIONS_MOST + " sessions at most");
-        require(time.isPositive() || sessions > 0, "a grant gives time, or sessions, or both");
+        require(id.matches("[a-z0-9]{1,16}"), "invalid grant ID: " + id);
+        require(!time.isNegative() && time.compareTo(TIME_MOST) <= 0, "a grant can add at most 60 days of session time per week");
+        require(sessions >= 0 && sessions <= SESSIONS_MOST, "a grant can add at most " + SESSIONS_MOST + " sessions");
+        require(time.isPositive() || sessions > 0, "a grant must add time, sessions, or both");
     }
 
     /// What is to be remembered.

@@ -5,17 +5,17 @@ import static org.carrel.domain.Require.require;
 /// @param most sessions at once, at least 1
 public record Limit(LimitScope counted, int most) {
     public Limit {
-        require(most >= 1, "a limit is at least 1, not " + most);
+        require(most >= 1, "a session limit must be at least 1, not " + most);
     }
 
     /// Whose places are all taken, as a part of a sentence.
     public String taken() {
         String all = most == 1 ? "the only session" : "all " + most + " sessions";
         return switch (counted) {
-            case LimitScope.OfUser(var user) -> all + " that you may have at once";
-            case LimitScope.OfUserInApp(var user, var app) -> all + " of " + app + " that you may have at once";
-            case LimitScope.OfApp(var app) -> all + " that there may be of " + app;
-            case LimitScope.OfGroup(var group) -> all + " that " + group + " may have together";
+            case LimitScope.OfUser(var user) -> all + " allowed for your account";
+            case LimitScope.OfUserInApp(var user, var app) -> all + " of " + app + " allowed for your account";
+            case LimitScope.OfApp(var app) -> all + " allowed for the app " + app;
+            case LimitScope.OfGroup(var group) -> all + " allowed for the group " + group;
         };
     }
 }

@@ -26,8 +26,8 @@ public sealed interface QuotaExceeded {
         @Override
         public String sentence() {
             String ofApp = app().map(app -> " of " + app).orElse("");
-            return (limit.most() == 1 ? "you may have 1 session" : "you may have " + limit.most() + " sessions") + ofApp
-                    + " at once, and have " + used + "; end one of them, or ask an administrator for more";
+            return (limit.most() == 1 ? "you can run 1 session" : "you can run " + limit.most() + " sessions") + ofApp
+                    + " at a time and already have " + used + "; stop a session, or ask an administrator to raise your quota";
         }
     }
 
@@ -41,9 +41,7 @@ public sealed interface QuotaExceeded {
 
         @Override
         public String sentence() {
-            return "your time " + app().map(app -> "with " + app + " ").orElse("") + "is used up for this week: "
-                    + DurationFormat.words(used) + " of " + DurationFormat.words(budget.weekly())
-                    + "; it begins anew on Monday, or ask an administrator for more";
+            return "you have used up your weekly time quota" + app().map(app -> " for " + app).orElse("") + ": " + DurationFormat.words(used) + " of " + DurationFormat.words(budget.weekly()) + "; wait until it resets on Monday, or ask an administrator for more time";
         }
     }
 }

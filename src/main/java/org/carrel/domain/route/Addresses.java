@@ -59,7 +59,7 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
         if (!hosts.contains(host))
             return services.at(host)
                     .map(app -> onServiceHost(app, path))
-                    .orElseGet(() -> new Destination.Nowhere(421, "this server doesn't answer for that host name"));
+                    .orElseGet(() -> new Destination.Nowhere(421, "this server does not serve the requested host name"));
         if (path.startsWith(SERVICES)) return ofService(authority, path, query);
         if (path.startsWith(FRONTS)) return atFront(path.substring(FRONTS.length()));
         if (!path.startsWith(SESSIONS))
@@ -68,7 +68,7 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
                     .orElseGet(Destination.Portal::new);
         int end = path.indexOf('/', SESSIONS.length());
         String id = end < 0 ? path.substring(SESSIONS.length()) : path.substring(SESSIONS.length(), end);
-        if (!SessionId.isWellFormed(id)) return new Destination.Nowhere(404, "no such session");
+        if (!SessionId.isWellFormed(id)) return new Destination.Nowhere(404, "session not found");
         if (end < 0) return new Destination.Elsewhere(308, path + "/" + (query.isEmpty() ? "" : "?" + query));
         if (hasOwnOrigins(host)) return atHome(new SessionId(id), authority, path.substring(end), query);
         return within(new SessionId(id), SESSIONS + id, false, path);
@@ -84,7 +84,7 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
     private static Destination atFront(String name) {
         return AppId.isWellFormed(name)
                 ? new Destination.AtFront(name)
-                : new Destination.Nowhere(404, "no such service; the address is " + FRONTS + "<app>");
+                : new Destination.Nowhere(404, "service not found; the address must have the form " + FRONTS + "<app>");
     }
 
     private static Destination onServiceHost(AppId app, String path) {
@@ -96,7 +96,7 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
     private Destination ofService(String authority, String path, String query) {
         int end = path.indexOf('/', SERVICES.length());
         String app = end < 0 ? path.substring(SERVICES.length()) : path.substring(SERVICES.length(), end);
-        if (!AppId.isWellFormed(app)) return new Destination.Nowhere(404, "no such service");
+        if (!AppId.isWellFormed(app)) return new Destination.Nowhere(404, "service not found");
         if (end < 0) return new Destination.Elsewhere(308, path + "/" + (query.isEmpty() ? "" : "?" + query));
         AppId id = new AppId(app);
         Optional<String> own = services.hostOf(id);

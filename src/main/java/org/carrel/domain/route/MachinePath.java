@@ -44,7 +44,7 @@ public record MachinePath(String machine, String user) {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(ascii);
             return SessionId.of(Arrays.copyOf(hash, 10));
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java has SHA-256", impossible);
+            throw new IllegalStateException("SHA-256 is not available in this Java runtime", impossible);
         }
     }
 }

@@ -53,14 +53,14 @@ public sealed interface End {
 
         @Override
         public String sentence() {
-            return status == 0 ? "the program ended by itself" : how(status);
+            return status == 0 ? "the process exited normally" : how(status);
         }
 
         /// What Carrel ends it says itself, so what was killed is mostly the kernel's work.
         public static String how(int status) {
             return status == KILLED
-                    ? "the program was killed (status 137), most likely because it took more memory than it may"
-                    : "the program ended with status " + status;
+                    ? "the process was killed (exit status 137), probably because it exceeded its memory limit"
+                    : "the process exited with status " + status;
         }
     }
 

@@ -22,7 +22,7 @@ public final class Seats {
     /// @param seats  2 to 1000
     /// @param number 0 to 999, tells those apart that are alike
     public static SessionKey shared(AppId app, String loaded, int seats, int number) {
-        require(seats >= 2 && seats <= 1000, "a shared session has 2 to 1000 seats, not " + seats);
+        require(seats >= 2 && seats <= 1000, "a shared session must have 2 to 1000 seats, not " + seats);
         return new SessionKey(Role.SHARED.of(app.value()), app, LoadedKeys.name(loaded, seats) + "." + number);
     }
 
@@ -33,7 +33,7 @@ public final class Seats {
 
     /// How many it has, taken or not.
     public static int of(SessionKey shared) {
-        require(shared.owner().is(Role.SHARED), "not shared: " + shared);
+        require(shared.owner().is(Role.SHARED), "not a shared session: " + shared);
         return Integer.parseInt(shared.name().split("\\.")[1]);
     }
 

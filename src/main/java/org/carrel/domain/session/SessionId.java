@@ -11,12 +11,12 @@ public record SessionId(String value) implements Comparable<SessionId> {
     private static final String ALPHABET = "abcdefghijklmnopqrstuvwxyz234567";
 
     public SessionId {
-        if (!isWellFormed(value)) Require.matching(SHAPE, value, "a session id");
+        if (!isWellFormed(value)) Require.matching(SHAPE, value, "a session ID");
     }
 
     /// @param random 10 random bytes
     public static SessionId of(byte[] random) {
-        Require.require(random.length == 10, "a session id needs 10 random bytes");
+        Require.require(random.length == 10, "a session ID requires 10 random bytes");
         StringBuilder text = new StringBuilder(LENGTH);
         int bits = 0;
         int held = 0;

@@ -12,6 +12,6 @@ public record SessionKey(Owner owner, AppId app, String name) {
     private static final Pattern SHAPE = Pattern.compile("[a-zA-Z0-9_][a-zA-Z0-9_.-]{0,39}");
 
     public SessionKey {
-        Require.matching(SHAPE, name, "the name of a session");
+        Require.matching(SHAPE, name, "a session name");
     }
 }

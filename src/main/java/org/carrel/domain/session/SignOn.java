@@ -10,6 +10,6 @@ import java.util.Optional;
 /// @param key     path of the file by which the proof is made; empty: the session's own secret is the key
 public record SignOn(String account, Optional<String> key) {
     public SignOn {
-        require(!account.isBlank() && account.length() <= 256, "an account has 1 to 256 characters");
+        require(!account.isBlank() && account.length() <= 256, "an account name must have 1 to 256 characters");
     }
 }

@@ -81,7 +81,7 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
                         ? refused("this is your own session")
                         : ask(new JoinRequest(by, role, now.plus(JoinRequest.LIFE)), welcome, now);
             case SharingChange.Dismiss(var who) when who.equals(by) -> new Outcome.Changed(leftBy(who));
-            case SharingChange _ when !own -> refused("only " + owner + " can change who is let in here");
+            case SharingChange _ when !own -> refused("only " + owner + " can change who has access to this session");
             case SharingChange.Dismiss(var who) -> new Outcome.Changed(without(who));
             case SharingChange.Offer offer -> offer(offer, now);
             case SharingChange.Answer(var to, var yes) -> answer(to, yes, now);
@@ -93,8 +93,8 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
     }
 
     private Outcome offer(SharingChange.Offer offer, Instant now) {
-        if (offer.life().compareTo(LONGEST) > 0) return refused("a link holds for a day at most");
-        if (links.size() >= LINKS_MOST) return refused("there are " + LINKS_MOST + " links already; end one first");
+        if (offer.life().compareTo(LONGEST) > 0) return refused("a share link can be valid for at most one day");
+        if (links.size() >= LINKS_MOST) return refused("this session already has " + LINKS_MOST + " share links; revoke a link first");
         ShareLink link = new ShareLink(offer.digest(), offer.role(), now.plus(offer.life()), offer.places());
         return new Outcome.Changed(
                 withLinks(Stream.concat(links.stream(), Stream.of(link)).toList()));
@@ -103,14 +103,14 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
     private Outcome join(String digest, UserId who) {
         Optional<ShareLink> found =
                 links.stream().filter(it -> it.digest().equals(digest)).findFirst();
-        if (found.isEmpty()) return refused("this link has ended; ask for another one");
+        if (found.isEmpty()) return refused("this link has expired or was revoked; ask for a new link");
         ShareLink link = found.get();
         if (link.taken().contains(who))
             return participant(who).isPresent()
                     ? new Outcome.Changed(this)
-                    : refused("your stay has been ended; ask for another link");
+                    : refused("your access to this session has ended; ask for a new link");
         if (link.taken().size() >= link.places())
-            return refused("everybody whom this link is for has come; ask for another one");
+            return refused("this link has reached its limit of participants; ask for a new link");
         Participant participant = new Participant(who, link.role(), link.until(), false);
         return withLinks(links.stream()
                         .map(it -> it.equals(link) ? link.takenBy(who) : it)
@@ -124,7 +124,7 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
         if (welcome) return with(new Participant(request.by(), request.role(), now.plus(USUAL), false));
         List<JoinRequest> others =
                 requests.stream().filter(it -> !it.by().equals(request.by())).toList();
-        if (others.size() >= REQUESTS_MOST) return refused("others have asked already; try again in some minutes");
+        if (others.size() >= REQUESTS_MOST) return refused("too many requests to join this session are pending; try again in a few minutes");
         return new Outcome.Changed(new Sharing(
                 links,
                 participants,
@@ -134,7 +134,7 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
     private Outcome answer(UserId to, boolean yes, Instant now) {
         Optional<JoinRequest> asked =
                 requests.stream().filter(it -> it.by().equals(to)).findFirst();
-        if (asked.isEmpty()) return refused(to + " doesn't ask any more; they can ask again");
+        if (asked.isEmpty()) return refused(to + " no longer has a pending request to join; they can send a new request");
         Sharing answered = new Sharing(
                 links,
                 participants,
@@ -147,7 +147,7 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
     private Outcome with(Participant participant) {
         Sharing others = without(participant.user());
         if (others.participants.size() >= PARTICIPANTS_MOST)
-            return refused("there are " + PARTICIPANTS_MOST + " people here, and no more are let in");
+            return refused("this session has reached its limit of " + PARTICIPANTS_MOST + " participants");
         return new Outcome.Changed(new Sharing(
                 links,
                 Stream.concat(others.participants.stream(), Stream.of(participant))

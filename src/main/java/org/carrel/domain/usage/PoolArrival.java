@@ -19,7 +19,7 @@ public record PoolArrival(
         AppId pool, UserId user, Set<String> groups, String type, Instant from, Instant until, boolean given) {
     public PoolArrival {
         groups = Set.copyOf(groups);
-        require(!until.isBefore(from), "nobody can get a machine before asking for it");
+        require(!until.isBefore(from), "a machine cannot be assigned before it is requested");
     }
 
     /// The same, as another manager knew it too.

@@ -11,7 +11,7 @@ public record Prices(long coreHour, long gibHour) {
     public static final Prices NONE = new Prices(0, 0);
 
     public Prices {
-        require(coreHour >= 0 && gibHour >= 0, "a price can't be negative");
+        require(coreHour >= 0 && gibHour >= 0, "a price cannot be negative");
     }
 
     /// With what was taken since, at these prices; what was there keeps its own. Small pieces cost as much as the

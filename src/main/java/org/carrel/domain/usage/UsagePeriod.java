@@ -32,13 +32,13 @@ public record UsagePeriod(
     /// @param machine a rented one, not a session
     public record Subject(String name, boolean machine) {
         public Subject {
-            require(!name.isEmpty() && name.length() <= 64, "a subject of the ledger has 1 to 64 characters");
+            require(!name.isEmpty() && name.length() <= 64, "a ledger subject must have 1 to 64 characters");
         }
     }
 
     public UsagePeriod {
         groups = Set.copyOf(groups);
-        require(!until.isBefore(from), "a spell can't end before it begins");
+        require(!until.isBefore(from), "a usage period cannot end before it starts");
     }
 
     /// The same, as far as it is known later. It never gets shorter.

@@ -19,8 +19,8 @@ public record AccountRule(Map<String, String> accounts) {
 
     public AccountRule {
         accounts = Map.copyOf(accounts);
-        require(accounts.size() <= MOST, "at most " + MOST + " accounts");
-        accounts.values().forEach(account -> require(isAccount(account), "not the name of an account: " + account));
+        require(accounts.size() <= MOST, "at most " + MOST + " system accounts can be listed");
+        accounts.values().forEach(account -> require(isAccount(account), "invalid system account name: " + account));
     }
 
     public static boolean isAccount(String name) {

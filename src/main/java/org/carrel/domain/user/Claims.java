@@ -11,8 +11,8 @@ public record Claims(Subject subject, String username, Optional<Set<String>> gro
     public static final int GROUPS_MOST = 10_000;
 
     public Claims {
-        Require.require(!username.isBlank() && username.length() <= 256, "a name has 1 to 256 characters");
+        Require.require(!username.isBlank() && username.length() <= 256, "a user name must have 1 to 256 characters");
         groups = groups.map(Set::copyOf);
-        Require.require(groups.map(Set::size).orElse(0) <= GROUPS_MOST, "more than 10,000 groups");
+        Require.require(groups.map(Set::size).orElse(0) <= GROUPS_MOST, "a user cannot be in more than 10,000 groups");
     }
 }

@@ -16,7 +16,7 @@ public record ClientKey(String text) {
     private static final int TEXT_MOST = 750;
     private static final int BITS_LEAST = 2048;
     private static final int BITS_MOST = 4096;
-    private static final String WANTED = "the public key must be RSA of 2048 to 4096 bits";
+    private static final String WANTED = "the public key must be an RSA key of 2048 to 4096 bits";
 
     public ClientKey {
         require(text.length() <= TEXT_MOST, WANTED);

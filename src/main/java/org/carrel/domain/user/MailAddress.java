@@ -13,7 +13,7 @@ public record MailAddress(String value) {
             Pattern.compile(ATOM + "(\\." + ATOM + ")*+@[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?");
 
     public MailAddress {
-        require(isWellFormed(value), "must be an address such as ada@lab.example");
+        require(isWellFormed(value), "must be an email address such as ada@lab.example");
     }
 
     public static boolean isWellFormed(String value) {

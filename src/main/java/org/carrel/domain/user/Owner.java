@@ -14,7 +14,7 @@ public sealed interface Owner extends Comparable<Owner> permits UserId, Visitor,
     /// @param app of a rented machine the pool
     record OfApp(String app, Role role) implements Owner {
         public OfApp {
-            Require.matching(UserId.SHAPE, role.prefix + app, "the name of an owner");
+            Require.matching(UserId.SHAPE, role.prefix + app, "an owner name");
         }
 
         @Override

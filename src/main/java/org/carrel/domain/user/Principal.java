@@ -14,7 +14,7 @@ public record Principal(Owner user, Set<String> groups, Set<Scope> scopes) {
     /// For what only people have who signed in, such as tokens: it is asked where nobody else is let in.
     public UserId person() {
         if (user instanceof UserId person) return person;
-        throw new IllegalStateException(user + " can't sign in");
+        throw new IllegalStateException(user + " cannot sign in");
     }
 
     public boolean may(Scope scope) {

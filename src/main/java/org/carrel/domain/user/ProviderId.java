@@ -9,7 +9,7 @@ public record ProviderId(String value) implements Comparable<ProviderId> {
     private static final Pattern SHAPE = Pattern.compile("[a-z][a-z0-9-]{0,31}");
 
     public ProviderId {
-        Require.matching(SHAPE, value, "the name of a way to sign in");
+        Require.matching(SHAPE, value, "the name of a sign-in provider");
     }
 
     @Override

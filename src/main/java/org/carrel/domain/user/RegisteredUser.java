@@ -34,7 +34,7 @@ public record RegisteredUser(
     private static final Pattern GROUP = Pattern.compile("[A-Za-z0-9_.@-]{1,64}");
 
     public RegisteredUser {
-        require(generation >= 0, "a generation is 0 or more");
+        require(generation >= 0, "a user's generation number cannot be negative");
     }
 
     /// What the provider says.
@@ -48,7 +48,7 @@ public record RegisteredUser(
             groups = checked(groups);
             require(
                     refreshToken.map(String::length).orElse(0) <= REFRESH_TOKEN_MOST,
-                    "a refresh token of more than " + REFRESH_TOKEN_MOST + " characters");
+                    "the refresh token is longer than " + REFRESH_TOKEN_MOST + " characters");
         }
 
         private Provided newer(Provided other) {
@@ -65,7 +65,7 @@ public record RegisteredUser(
     public record Administered(long revision, State state, Set<String> groups, Optional<String> passwordHash) {
         public Administered {
             groups = checked(groups);
-            require(passwordHash.map(String::length).orElse(0) <= HASH_MOST, "a password's hash is too long");
+            require(passwordHash.map(String::length).orElse(0) <= HASH_MOST, "the password hash is too long");
         }
 
         private Administered newer(Administered other) {
@@ -147,8 +147,8 @@ public record RegisteredUser(
     }
 
     private static Set<String> checked(Set<String> groups) {
-        require(groups.size() <= GROUPS_MOST, "a user can be in " + GROUPS_MOST + " groups at most");
-        groups.forEach(group -> Require.matching(GROUP, group, "the name of a group"));
+        require(groups.size() <= GROUPS_MOST, "a user can be in at most " + GROUPS_MOST + " groups");
+        groups.forEach(group -> Require.matching(GROUP, group, "a group name"));
         return Set.copyOf(groups);
     }
 

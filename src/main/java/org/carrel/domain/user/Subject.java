@@ -11,6 +11,6 @@ public record Subject(ProviderId provider, String id) {
     private static final Pattern SHAPE = Pattern.compile("[!-~]{1," + ID_MOST + "}");
 
     public Subject {
-        Require.matching(SHAPE, id, "the id of a user at " + provider);
+        Require.matching(SHAPE, id, "a user ID from provider " + provider);
     }
 }

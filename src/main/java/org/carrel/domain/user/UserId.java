@@ -13,7 +13,7 @@ public record UserId(String value) implements Owner {
 
     public UserId {
         Require.matching(SHAPE, value, "a user name");
-        require(Owner.withoutAccount(value).isEmpty(), value + " is a name of the system's own and can't sign in");
+        require(Owner.withoutAccount(value).isEmpty(), value + " is a reserved name and cannot be used to sign in");
     }
 
     public static boolean isWellFormed(String name) {

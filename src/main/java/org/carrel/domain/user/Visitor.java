@@ -9,7 +9,7 @@ public record Visitor(String name) implements Owner {
     static final String PREFIX = "_visitor.";
 
     public Visitor {
-        Require.matching(UserId.SHAPE, PREFIX + name, "the name of a visitor");
+        Require.matching(UserId.SHAPE, PREFIX + name, "a visitor name");
     }
 
     /// says nothing of the address to whoever lacks the key

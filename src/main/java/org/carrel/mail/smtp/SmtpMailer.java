@@ -44,7 +44,7 @@ public record SmtpMailer(MailSettings settings) implements Mailer {
             }
         } catch (MessagingException refused) {
             throw new IOException(
-                    settings.server() + " has not taken the mail to " + mail.to() + ": " + words(refused), refused);
+                    settings.server() + " did not accept the email to " + mail.to() + ": " + words(refused), refused);
         } finally {
             thread.setContextClassLoader(usual);
         }

@@ -29,8 +29,8 @@ final class DemoMachine implements Load {
     private static final String PAGE = """
             <!doctype html><html lang="en"><head><meta charset="utf-8"><title>%1$s</title><link rel="icon" href="data:,">
             <meta name="viewport" content="width=device-width, initial-scale=1"><meta name="color-scheme" content="light dark"></head>
-            <body><main><h1>%1$s</h1><p>This stands for a machine of the pool %2$s. It is yours, %3$s, until you give it back.</p>
-            <p>You asked for %4$s</p><p><a href="/">My sessions</a></p></main>
+            <body><main><h1>%1$s</h1><p>This page simulates a machine in the pool %2$s. It is assigned to you, %3$s, until you release it.</p>
+            <p>You requested %4$s</p><p><a href="/">My sessions</a></p></main>
             <script>if (location.hostname.endsWith(".localhost")) document.links[0].hostname = "localhost";</script></body></html>
             """;
 

@@ -67,7 +67,7 @@ public final class DemoMachines implements MachineEngine {
             machines.put(token, fresh);
             return new PoolEvent.Launched(token, fresh.standing());
         } catch (IOException failed) {
-            log.warn("no machine for the demo's pool cause=\"{}\"", failed.toString());
+            log.warn("could not start a machine for the demo pool cause=\"{}\"", failed.toString());
             return new PoolEvent.Refused(token, Refusal.CAPACITY);
         }
     }
@@ -94,7 +94,7 @@ public final class DemoMachines implements MachineEngine {
 
     private synchronized DemoMachine machine(SlotToken token) throws IOException {
         DemoMachine machine = machines.get(token);
-        if (machine == null) throw new IOException("there is no machine " + token);
+        if (machine == null) throw new IOException("machine not found: " + token);
         return machine;
     }
 

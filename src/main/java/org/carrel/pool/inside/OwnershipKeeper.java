@@ -93,7 +93,7 @@ public final class OwnershipKeeper implements AutoCloseable {
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
         } catch (IOException full) {
-            log.error("the claim book can't be written cause=\"{}\"", full.toString());
+            log.error("could not write the machine's ownership file cause=\"{}\"", full.toString());
         }
     }
 
@@ -127,7 +127,7 @@ public final class OwnershipKeeper implements AutoCloseable {
     private void turn(OwnershipRecord book, Instant now) throws IOException {
         boolean isNews = !book.whose().equals(page.book().whose());
         turn(new OwnershipFile.Page(page.boot(), book, isNews ? now : page.since()));
-        if (isNews) log.info("the machine's standing changed to={} user={}", OrderWords.word(book.whose()), user());
+        if (isNews) log.info("machine ownership changed to={} user={}", OrderWords.word(book.whose()), user());
     }
 
     private String user() {
@@ -154,7 +154,7 @@ public final class OwnershipKeeper implements AutoCloseable {
             exchange.sendResponseHeaders(told.whose() == null ? 409 : 200, answer.length);
             exchange.getResponseBody().write(answer);
         } catch (IllegalArgumentException wrong) {
-            log.warn("an order that is signed makes no sense cause=\"{}\"", wrong.getMessage());
+            log.warn("received a signed command that is invalid cause=\"{}\"", wrong.getMessage());
         }
         if (whose() instanceof Ownership.Resting) site.switchOff().run();
     }
