@@ -133,7 +133,7 @@ class PagesInBrowserTest {
         page.keyboard().press("Tab");
         page.keyboard().type("wrong");
         page.keyboard().press("Enter");
-        assertThat(page.getByRole(AriaRole.ALERT)).hasText("That name and password don't belong together.");
+        assertThat(page.getByRole(AriaRole.ALERT)).hasText("Incorrect user name or password.");
         assertThat(page.locator("#user")).hasValue("ada");
         assertThat(page.locator("#password")).isFocused();
         page.keyboard().type("reading");
@@ -152,11 +152,11 @@ class PagesInBrowserTest {
         page.navigate(portal.url("/app/faithful"));
         await(() -> portal.listeners(WAITING) > 0);
         portal.progress("queued", 1, null, null);
-        assertThat(page.locator("[aria-current=step]")).hasText("Waiting in line: 1 start comes first");
+        assertThat(page.locator("[aria-current=step]")).hasText("Waiting in the queue: 1 session is ahead of yours");
         portal.progress("fetching", 0, null, null);
-        assertThat(page.locator("[aria-current=step]")).hasText("Fetching it: 43 %");
+        assertThat(page.locator("[aria-current=step]")).hasText("Downloading the app: 43%");
         portal.progress("answering", 0, null, null);
-        assertThat(page.locator("[aria-current=step]")).hasText("Loading what it needs");
+        assertThat(page.locator("[aria-current=step]")).hasText("Loading the app");
         portal.emit(WAITING, "session", portal.samples.sessions().getFirst());
         page.waitForURL("**" + SESSION);
     }
@@ -185,7 +185,7 @@ class PagesInBrowserTest {
         page.navigate(portal.url("/app/faithful"));
         await(() -> portal.listeners(WAITING) > 0);
         portal.progress("failed", 0, "the program ended with status 1", List.of("no package called <b>sf</b>"));
-        assertThat(page.locator("h1")).hasText("Old Faithful did not start");
+        assertThat(page.locator("h1")).hasText("Old Faithful failed to start");
         assertThat(page.locator(".cause")).hasText("The app broke off with an error (status 1).");
         assertThat(page.locator("pre.log")).hasText("no package called <b>sf</b>");
         assertThat(page.locator("a.primary")).hasAttribute("href", "/app/faithful");
@@ -207,7 +207,7 @@ class PagesInBrowserTest {
     @Test
     void a_stop_is_asked_for_once_more_and_carries_the_token() throws IOException {
         page.navigate(portal.url("/"));
-        Locator menu = page.getByLabel("More about Old Faithful");
+        Locator menu = page.getByLabel("More options for Old Faithful");
         menu.click();
         page.getByLabel("Stop: Old Faithful").click();
         assertThat(page.locator("dialog")).isVisible();
@@ -228,17 +228,17 @@ class PagesInBrowserTest {
     void a_session_on_a_silent_machine_offers_to_begin_anew_and_one_found_again_is_explained() {
         portal.samples.more = portal.samples.ofSilentMachines();
         page.navigate(portal.url("/"));
-        assertThat(page.getByLabel("Start anew elsewhere: Hello"))
+        assertThat(page.getByLabel("Restart on another server: Hello"))
                 .hasAttribute("href", "/app/hello?carrel-elsewhere=1");
         assertThat(page.getByLabel("Stop: Hello")).hasCount(0);
-        assertThat(page.getByText("Found again: n3 answers once more.")).hasCount(1);
+        assertThat(page.getByText("The server n3 is responding again, and this session is still running.")).hasCount(1);
     }
 
     @Test
     void who_waits_for_files_on_a_dead_machine_can_go_on_with_their_copy() {
         page.navigate(portal.url("/away"));
         assertThat(page.locator(".copy p"))
-                .containsText("n3 last answered 3 minutes ago. n2 has a copy of your files, made 5 minutes ago.");
+                .containsText("n3 last responded 3 minutes ago. The server n2 has a copy of your files, made 5 minutes ago.");
         page.locator(".copy button").click();
         page.waitForURL("**/away?carrel-elsewhere=1");
         assertThat(portal.unsafeCalls).containsExactly("POST /api/v1/homes/ada/restore sample-token");
@@ -251,13 +251,13 @@ class PagesInBrowserTest {
     @Test
     void a_rented_machine_is_returned_to_or_given_back_by_its_tile() {
         page.navigate(portal.url("/"));
-        assertThat(page.getByLabel("Return to it: RStudio")).hasAttribute("href", "/app/desk");
-        page.getByLabel("Give it back: RStudio").click();
+        assertThat(page.getByLabel("Return to session: RStudio")).hasAttribute("href", "/app/desk");
+        page.getByLabel("Release machine: RStudio").click();
         page.locator("dialog .danger").click();
         await(() -> !portal.unsafeCalls.isEmpty());
         assertThat(portal.unsafeCalls).containsExactly("DELETE /api/v1/machines/desk sample-token");
         assertThat(page.getByLabel("Start: RStudio")).isVisible();
-        assertThat(page.getByLabel("One more…: RStudio")).hasCount(0);
+        assertThat(page.getByLabel("Start another…: RStudio")).hasCount(0);
     }
 
     @Test
@@ -301,11 +301,11 @@ class PagesInBrowserTest {
         String tell = """
                 notices => import('/web/told.js').then(({ tell }) => {
                   const root = document.body.appendChild(document.createElement('div')).attachShadow({ mode: 'open' });
-                  tell(root, notices, 'en', 'Put away');
+                  tell(root, notices, 'en', 'Dismiss');
                 })""";
         page.evaluate(tell, List.of(notice));
         assertThat(page.locator(".told p")).containsText("Maintenance at <b>18:00</b>");
-        page.getByLabel("Put away").click();
+        page.getByLabel("Dismiss").click();
         assertThat(page.locator(".told p")).hasCount(0);
         page.reload();
         page.evaluate(tell, List.of(notice));
@@ -328,14 +328,14 @@ class PagesInBrowserTest {
     @Test
     void who_manages_an_app_sees_what_became_of_all_its_users_sessions() {
         page.navigate(portal.url("/apps/faithful"));
-        assertThat(page.locator(".summary")).containsText("2 sessions ended in the last month, 2 of them by errors.");
-        assertThat(page.locator(".troubles strong")).containsText(new String[] {"ada", "a visitor"});
+        assertThat(page.locator(".summary")).containsText("2 sessions ended in the last month, 2 with errors.");
+        assertThat(page.locator(".troubles strong")).containsText(new String[] {"ada", "anonymous visitor"});
 
         portal.samples.admin = false;
         page.waitForRequest(
                 asked -> asked.url().contains("/api/v1/history?app=faithful&all=true"),
                 () -> page.navigate(portal.url("/history?app=faithful")));
-        assertThat(page.locator("tbody th")).hasText(new String[] {"ada", "a visitor"});
+        assertThat(page.locator("tbody th")).hasText(new String[] {"ada", "anonymous visitor"});
         // the log of their own
         assertThat(page.locator("tbody button")).hasCount(1);
     }
@@ -344,14 +344,14 @@ class PagesInBrowserTest {
     void the_audit_log_is_read_in_words_further_back_by_keyboard_and_by_user() {
         open("/audit");
         assertThat(page.locator("tbody th"))
-                .containsText(new String[] {"All users told", "Wrong name or password.", "Machine in use again"});
+                .containsText(new String[] {"Announcement posted", "Incorrect user name or password.", "Node returned to service"});
         assertThat(page.locator("td.c-subject").first()).containsText("Text: <b>long");
         assertThat(page.locator("td.c-who").first()).hasText("carrel");
         page.getByText("Show older entries").press("Enter");
         assertThat(page.locator("tbody tr").nth(3).locator("summary")).isFocused();
         assertThat(page.locator("tbody th").last()).hasText("of-a-newer-version");
         assertThat(page.getByText("Show older entries")).isHidden();
-        assertThat(page.locator(".attention")).containsText("No answer from n3");
+        assertThat(page.locator(".attention")).containsText("Entries from n3 are not shown");
 
         page.locator("[name=user]").fill(" Ada");
         page.waitForRequest(
@@ -365,11 +365,11 @@ class PagesInBrowserTest {
         for (String path : List.of("/admin", "/cluster")) {
             open(path);
             Locator memory = page.locator(
-                    ".level:has([aria-label='Memory reserved: 11 GiB / 28 GiB, 7 GiB in ready sessions'])");
+                    ".level:has([aria-label='Memory reserved: 11 GiB / 28 GiB, 7 GiB in warm sessions'])");
             assertThat(memory.locator("meter").last()).hasAttribute("value", "0.393");
             assertThat(memory.locator("meter.warm")).hasAttribute("value", "0.643");
             assertThat(page.getByText("11 GiB + 7 GiB / 28 GiB")).isVisible();
-            assertThat(page.getByText("They give way")).isVisible();
+            assertThat(page.getByText("Warm sessions are stopped when")).isVisible();
         }
     }
 
@@ -378,7 +378,7 @@ class PagesInBrowserTest {
         String silent = Json.text(Map.of("items", portal.samples.nodes())).replace("\"up\"", "\"unreachable\"");
         page.route("**/api/v1/nodes", asked -> asked.fulfill(new Route.FulfillOptions().setBody(silent)));
         open("/cluster");
-        assertThat(page.locator(".node")).containsText("n1 doesn’t answer.");
+        assertThat(page.locator(".node")).containsText("n1 is not responding.");
         assertThat(page.locator(".node .gauges")).hasCount(0);
         assertThat(page.locator(".tags")).isHidden();
         page.getByLabel("Details: n1").press("Enter");
@@ -388,12 +388,12 @@ class PagesInBrowserTest {
     @Test
     void an_administrator_tells_all_users_something() {
         page.navigate(portal.url("/admin"));
-        page.getByText("Tell all users").click();
-        page.getByLabel("What they read").fill("Back at 19:00");
-        page.getByText("Show it").click();
+        page.getByText("Post an announcement").click();
+        page.getByLabel("Message to show").fill("Back at 19:00");
+        page.locator("dialog").getByText("Post", new Locator.GetByTextOptions().setExact(true)).click();
         await(() -> !portal.unsafeCalls.isEmpty());
         assertThat(portal.unsafeCalls).containsExactly("POST /api/v1/notices sample-token");
-        assertThat(page.getByText("All users read it now.")).isVisible();
+        assertThat(page.getByText("The announcement is now visible to all users.")).isVisible();
     }
 
     @Test
@@ -529,7 +529,7 @@ class PagesInBrowserTest {
         assertNoBarriers();
         closeDialog(add);
 
-        openDialog(button("Groups…: ben"));
+        openDialog(button("Edit groups…: ben"));
         assertThat(page.locator("#groups")).isFocused();
         page.keyboard().type("staff,\n");
         await(() -> portal.unsafeCalls.contains("POST /api/v1/users/ben/groups sample-token"));
@@ -539,16 +539,16 @@ class PagesInBrowserTest {
         page.keyboard().type("stats\n");
         assertThat(button("Copy")).isFocused();
         closeDialog(invite);
-        openDialog(button("Take a class list"));
+        openDialog(button("Import a class list"));
     }
 
     /// Those that no other test opens.
     @Test
     void dialogs_open_and_close_by_keyboard_and_have_no_barriers() throws IOException {
         open("/");
-        tryDialog(button("One more…: Old Faithful"));
+        tryDialog(button("Start another…: Old Faithful"));
         open("/admin");
-        tryDialog(button("Tell all users"));
+        tryDialog(button("Post an announcement"));
         tryDialog(button("Log: "));
         tryDialog(button("Stop: ").last());
         open("/pools");
@@ -601,14 +601,14 @@ class PagesInBrowserTest {
                 asked -> asked.fulfill(new Route.FulfillOptions().setBody(inTheAnswer ? later : portal.besideState)));
         page.navigate(portal.url(SESSION));
         await(() -> portal.listeners(SESSION + ".carrel/events") > 0);
-        page.getByText("Keep it running").click();
+        page.getByText("Keep running").click();
         if (!inTheAnswer) {
-            page.waitForFunction("heard.includes('It stays open')");
-            assertThat(page.getByText("Keep it running").count()).isZero();
+            page.waitForFunction("heard.includes('Session extended')");
+            assertThat(page.getByText("Keep running").count()).isZero();
             tell(portal, later);
         }
         page.waitForFunction(
-                "state => heard.some((line) => line.startsWith('Stays open until ') && line.endsWith("
+                "state => heard.some((line) => line.startsWith('Extended until ') && line.endsWith("
                         + "new Date(JSON.parse(state).stopsAt).toLocaleTimeString('en-GB', { timeStyle: 'short' })"
                         + ".replace(/^0/, '')))",
                 later);
@@ -661,11 +661,11 @@ class PagesInBrowserTest {
     @Test
     void an_administrator_says_who_it_is_and_takes_a_class_list_over() throws IOException {
         open("/people");
-        page.getByText("Take a class list").click();
+        page.getByText("Import a class list").click();
         page.locator("#file")
                 .setInputFiles(
                         new FilePayload("class.csv", "text/csv", "name\nBen\n".getBytes(StandardCharsets.UTF_8)));
-        page.getByText("Look at it").click();
+        button("Preview").click();
         // the first request of this page that changes users
         assertThat(page.locator("#confirm-user")).hasValue("ada");
         assertNoBarriers();
@@ -674,7 +674,7 @@ class PagesInBrowserTest {
         assertThat(page.locator("dialog tbody tr")).hasCount(2);
         assertNoBarriers();
         assertThat(page.locator("dialog")).containsText("New: 1.");
-        page.getByText("Take 1 user over").click();
+        page.getByText("Import 1 user").click();
         assertThat(page.locator("textarea")).hasValue("ben\t'=Ben\thttps://r.lab.example/invitation?code=1");
         assertThat(portal.unsafeCalls)
                 .containsExactly(
@@ -688,7 +688,7 @@ class PagesInBrowserTest {
         open("/sign-in/uni/callback");
         assertThat(page.getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName("Library")))
                 .hasAttribute("href", "/sign-in/lib");
-        assertThat(page.getByRole(AriaRole.ALERT)).containsText("You weren't signed in at Staff account");
+        assertThat(page.getByRole(AriaRole.ALERT)).containsText("Staff account of the University and its hospitals did not sign you in.");
         assertThat(page.locator("#user")).not().isFocused();
     }
 
@@ -696,7 +696,7 @@ class PagesInBrowserTest {
     void who_forgot_to_sign_out_somewhere_does_so_from_here() {
         open("/account");
         page.getByText("Sign out everywhere else").click();
-        assertThat(page.getByText("Only this browser is signed in now.")).isVisible();
+        assertThat(page.getByText("You have been signed out in all other browsers.")).isVisible();
         assertThat(portal.unsafeCalls).containsExactly("POST /api/v1/me/sign-out-elsewhere sample-token");
     }
 
@@ -704,10 +704,10 @@ class PagesInBrowserTest {
     void a_command_that_wants_a_token_gets_it_when_its_code_is_agreed_to() {
         open("/account?token=abcdefgh" + "x".repeat(35) + "&scopes=use&expires=86400");
         assertThat(page.locator("section[aria-labelledby=asked-title] code")).hasText("abcdefgh");
-        page.getByText("Yes, it is mine").click();
+        button("Authorize").click();
         page.locator("#confirm-password").fill("reading");
         page.keyboard().press("Enter");
-        assertThat(page.getByText("Go back to the command")).isVisible();
+        assertThat(page.getByText("You can return to the terminal")).isVisible();
         assertThat(page.locator("section[aria-labelledby=asked-title]")).hasCount(0);
         assertThat(portal.unsafeCalls)
                 .containsExactly("POST /api/v1/confirmation sample-token", "POST /api/v1/tokens sample-token");
@@ -718,11 +718,11 @@ class PagesInBrowserTest {
     void a_client_may_publish_when_its_user_has_read_what_that_means_and_said_again_who_they_are() {
         open("/account?client=" + "x".repeat(43) + "&key=MIIB");
         assertThat(page.locator("section[aria-labelledby=asked-title]"))
-                .containsText("change or delete all that you own");
-        page.getByText("Yes, it is mine").click();
+                .containsText("change or delete any app you own");
+        button("Authorize").click();
         page.locator("#confirm-password").fill("reading");
         page.keyboard().press("Enter");
-        assertThat(page.getByText("Go back to the program")).isVisible();
+        assertThat(page.getByText("You can return to the program")).isVisible();
         assertThat(portal.unsafeCalls)
                 .containsExactly("POST /api/v1/confirmation sample-token", "POST /api/v1/signed-tokens sample-token");
     }
@@ -730,10 +730,10 @@ class PagesInBrowserTest {
     @Test
     void what_may_be_had_is_shown_to_its_user_and_who_is_limited_to_the_administrator() {
         open("/");
-        assertThat(page.locator(".quota")).hasText("2 of 2 sessions · 9:30 h of 20:00 h this week");
+        assertThat(page.locator(".quota")).hasText("2 of 2 sessions · 9:30 h of 20:00 h used this week");
         assertThat(page.locator(".files"))
                 .hasText(Pattern.compile(
-                        "on n3, with a copy on n2 .* n1 is back: .* folder “from n1 2026-01-02 08.30”"));
+                        "on n3\\. They were last copied to n2 .* n1 is back online\\. .* folder “from n1 2026-01-02 08.30”"));
         open("/admin");
         Locator box = page.locator("section[aria-labelledby=limited]");
         assertThat(box.locator("tbody tr")).hasCount(1);
@@ -872,7 +872,7 @@ class PagesInBrowserTest {
         String events = SESSION + ".carrel/events";
         await(() -> portal.listeners(events) > 0);
         portal.emit(events, "state", portal.samples.beside("ended", null));
-        // closed to scripts, but the keyboard reaches it: first in the card is "Start again"
+        // closed to scripts, but the keyboard reaches it: first in the card is "Restart"
         page.waitForFunction("document.elementFromPoint(640, 20)?.localName === 'carrel-bar'");
         assertThat((Boolean) page.evaluate("document.body.inert")).isTrue();
         page.keyboard().press("Tab");
@@ -885,8 +885,8 @@ class PagesInBrowserTest {
         open("/admin");
         Locator box = page.locator("section[aria-labelledby=connections]");
         assertThat(box.locator("tbody tr")).hasCount(3);
-        assertThat(box.locator("tbody tr").first()).containsText("10.0.0.5:41210 by n1");
-        assertThat(box.locator("tbody tr").nth(1)).containsText("Client is gone");
+        assertThat(box.locator("tbody tr").first()).containsText("10.0.0.5:41210 via n1");
+        assertThat(box.locator("tbody tr").nth(1)).containsText("Client disconnected");
         assertThat(box.locator("tbody button")).hasCount(2);
         box.locator("tbody button").first().click();
         page.locator("dialog .danger").click();
@@ -901,7 +901,7 @@ class PagesInBrowserTest {
         open("/pools");
         Locator pool = page.locator("section[aria-labelledby=pool-rstudio]");
         assertThat(pool).containsText("3 warm because 30 users are expected");
-        assertThat(pool).containsText("41.27 of at most 50.00 this month");
+        assertThat(pool).containsText("41.27 spent this month (limit: 50.00)");
         Locator cells = pool.locator(".slot");
         assertThat(cells).hasCount(12);
         cells.first().focus();
@@ -916,7 +916,7 @@ class PagesInBrowserTest {
         assertThat(cells.nth(3)).isFocused();
         page.keyboard().press("Enter");
         page.locator("dialog .danger").click();
-        assertThat(page.locator("dialog")).containsText("It is ada’s. What isn’t saved is lost.");
+        assertThat(page.locator("dialog")).containsText("This machine is assigned to ada. Any unsaved work will be lost.");
         page.locator("dialog .danger").click();
         await(() -> portal.unsafeCalls.contains("POST /api/v1/pools/rstudio/slots/4/retire sample-token"));
     }
@@ -925,15 +925,15 @@ class PagesInBrowserTest {
     void who_used_what_is_seen_day_by_day_and_for_each_user() {
         open("/usage");
         assertThat(page.locator(".bars g")).hasCount(21);
-        assertThat(page.locator(".bars title").last()).containsText("Used 1 h, Idle 30 min");
+        assertThat(page.locator(".bars title").last()).containsText("Active 1 h, Idle 30 min");
         assertThat(page.locator("tbody tr")).hasCount(3);
         assertThat(page.locator("tbody th").first()).hasText("ada");
-        assertThat(page.locator(".sums")).containsText("starts were waited for, 9 s each");
-        page.getByLabel("A line for each").selectOption("app");
+        assertThat(page.locator(".sums")).containsText("sessions started, with an average wait of 9 s");
+        page.getByLabel("Group by").selectOption("app");
         assertThat(page.locator("thead th").first()).hasText("App");
         page.waitForRequest(
                 request -> request.url().contains("&machines=true"),
-                () -> page.getByLabel("Of what").selectOption("machines"));
+                () -> page.getByLabel("Resource").selectOption("machines"));
     }
 
     /// In these two places it is never the same day.
@@ -952,7 +952,7 @@ class PagesInBrowserTest {
             assertThat(there.locator(".ends span").last()).hasText(day);
             for (String path : List.of("/usage", "/history", "/audit")) {
                 there.navigate(portal.url(path));
-                assertThat(there.getByText("Days begin at midnight in the time zone Pacific/Kiritimati."))
+                assertThat(there.getByText("Days start at midnight in the Pacific/Kiritimati time zone."))
                         .isVisible();
             }
         }
