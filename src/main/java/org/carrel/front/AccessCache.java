@@ -53,13 +53,13 @@ final class AccessCache implements AutoCloseable {
             Principal service = new Principal(Role.SERVICE.of(app.value()), Set.of(), Set.of(Scope.USE));
             Verdict verdict = admission.admit(new AccessRequest(copy, service, AccessRequest.Traffic.TCP));
             if (verdict instanceof Verdict.Open open) return Optional.of(keep(new Leave(copy, open, owner(open))));
-            log.info("copy not open app={} session={} verdict={}", app, copy, verdict);
+            log.info("could not get access to service replica app={} session={} verdict={}", app, copy, verdict);
         } catch (IOException gone) {
-            log.info("copy not open app={} session={} cause=\"{}\"", app, copy, gone.toString());
+            log.info("could not get access to service replica app={} session={} cause=\"{}\"", app, copy, gone.toString());
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException broken) {
-            log.error("admission broke app={} session={}", app, copy, broken);
+            log.error("could not check access to service replica app={} session={}", app, copy, broken);
         }
         return Optional.empty();
     }

@@ -113,7 +113,7 @@ final class ConnectionBalancer {
 
     private void lead(long client, SessionId copy) {
         FrontConnection connection = seeking.get(client);
-        if (connection == null) throw new IllegalStateException("no client " + client);
+        if (connection == null) throw new IllegalStateException("unknown client: " + client);
         accessCache.of(
                 copy,
                 found -> found.ifPresentOrElse(

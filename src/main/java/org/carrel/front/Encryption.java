@@ -56,7 +56,7 @@ final class Encryption {
             refused = null;
         } catch (IOException | RuntimeException unusable) {
             refused = now;
-            log.error("the certificates of a front stay as they were why=\"{}\"", unusable.getMessage());
+            log.error("could not reload TCP front certificates, keeping the current ones why=\"{}\"", unusable.getMessage());
         }
     }
 

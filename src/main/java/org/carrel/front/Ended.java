@@ -3,31 +3,31 @@ package org.carrel.front;
 /// Why a connection of a front came to its end, or never began.
 public enum Ended {
     /// its client closed it
-    CLIENT("the client closed it"),
+    CLIENT("the client closed the connection"),
     /// R ended, or its node
-    SERVER("the server closed it"),
-    IDLE("nothing was asked for too long"),
+    SERVER("the server closed the connection"),
+    IDLE("the connection reached the idle timeout"),
     /// what R answered piled up, and none of it was taken
-    STALLED("it took nothing of what waited for it for too long"),
-    AGE("it was open for as long as it may be"),
+    STALLED("the client stopped reading responses for too long"),
+    AGE("the connection reached its maximum lifetime"),
     /// its copy takes nobody any more
-    STOPPED("the copy it was on was stopped"),
+    STOPPED("the service replica was stopped"),
     /// from an address that may not
-    ADDRESS("its address is not in allow"),
+    ADDRESS("the client's address is not in the allow setting"),
     /// it spoke no TLS, showed a certificate that nobody vouches for, or took too long
-    HANDSHAKE("it came to no encrypted connection"),
+    HANDSHAKE("the TLS handshake failed"),
     /// no token in time, or none that holds, or of somebody who isn't named
-    UNPROVED("it didn't prove that it may"),
+    UNPROVED("the client failed to authenticate or is not authorized"),
     CROWDED("too many connections"),
     /// its address has `per-client` already
-    PER_CLIENT("its address has as many connections as one may have"),
+    PER_CLIENT("the client's address has reached the per-client connection limit"),
     /// a token that was revoked, a user who was removed, or named no more
-    REVOKED("what it was let in by holds no more"),
+    REVOKED("the client's token or permission is no longer valid"),
     /// nothing was free in time
-    UNAVAILABLE("no copy had room for it in time"),
+    UNAVAILABLE("timed out waiting for a service replica with free capacity"),
     /// a message that is too long, or a forbidden one in the middle of another
-    PROTOCOL("it broke the protocol"),
-    CLOSING("this gateway stops");
+    PROTOCOL("the client violated the protocol"),
+    CLOSING("the gateway is shutting down");
 
     private final String sentence;
 

@@ -164,7 +164,7 @@ final class FrontConnection extends ChannelInboundHandlerAdapter {
         boolean full = cause instanceof Refused refused && refused.status() == Status.FULL;
         if (!full)
             log.info(
-                    "copy not reached app={} session={} client={} cause=\"{}\"",
+                    "could not connect to service replica app={} session={} client={} cause=\"{}\"",
                     front.app(),
                     at,
                     from,
@@ -181,7 +181,7 @@ final class FrontConnection extends ChannelInboundHandlerAdapter {
         if (stage != Stage.SEEKING) return;
         stage = Stage.UNAVAILABLE;
         front.counts.ended(why);
-        log.info("no copy for it app={} client={} why=\"{}\"", front.app(), from, why.sentence());
+        log.info("no service replica available app={} client={} why=\"{}\"", front.app(), from, why.sentence());
         client.writeAndFlush(Qap.greeting());
         client.config().setAutoRead(true);
     }

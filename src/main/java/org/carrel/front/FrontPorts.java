@@ -65,7 +65,7 @@ final class FrontPorts {
         ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
         if (!bound.isSuccess())
             throw new IOException(
-                    "can't listen on " + address + ": " + bound.cause().getMessage(), bound.cause());
+                    "could not listen on " + address + ": " + bound.cause().getMessage(), bound.cause());
         return bound.channel();
     }
 }

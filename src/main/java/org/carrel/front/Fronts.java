@@ -190,7 +190,7 @@ public final class Fronts implements Tunnels, AutoCloseable {
                 try {
                     look();
                 } catch (RuntimeException broken) {
-                    log.error("fronts could not be looked after", broken);
+                    log.error("could not update TCP fronts", broken);
                 }
             }
         } catch (InterruptedException closing) {
@@ -239,7 +239,7 @@ public final class Fronts implements Tunnels, AutoCloseable {
             String said = String.valueOf(taken.getMessage());
             if (!said.equals(troubles.put(wanted, said)))
                 log.error(
-                        "front not open app={} cause=\"{}\" next=\"free the port, or change it\"", wanted.app(), said);
+                        "could not open TCP front app={} cause=\"{}\"" + " next=\"free the port, or configure a different port\"", wanted.app(), said);
         }
     }
 
@@ -266,7 +266,7 @@ public final class Fronts implements Tunnels, AutoCloseable {
         Front front = open.get(wanted);
         if (rules.isEmpty() || front == null) return;
         Supplier<ServerKey> certificate = locks.certificate()
-                .orElseThrow(() -> new IOException("tls-port needs a certificate: tls: {certificate: …, key: …}"));
+                .orElseThrow(() -> new IOException("tls-port requires a certificate; add tls: {certificate: …, key: …} to the settings file"));
         Loops with = loops.orElseGet(this::start);
         Encryption encryption =
                 new Encryption(certificate, rules.get().clients().map(Path::of));

@@ -63,7 +63,7 @@ final class Answers {
     /// For connections there is no room for.
     static void turnAway(Loop loop, Channel channel) {
         loop.parts.metrics.refused(Refusal.LIMIT);
-        ByteBuf crowded = plain(loop, channel.alloc(), 503, "too many connections at once; try again in a moment");
+        ByteBuf crowded = plain(loop, channel.alloc(), 503, "the server has too many open connections; try again in a moment");
         channel.writeAndFlush(crowded).addListener(ChannelFutureListener.CLOSE);
     }
 
@@ -134,7 +134,7 @@ final class Answers {
     private static String clean(String text) {
         for (int i = 0; i < text.length(); i++)
             if (text.charAt(i) < 0x20 && text.charAt(i) != '\t')
-                throw new IllegalArgumentException("a control character in a header of an answer");
+                throw new IllegalArgumentException("a response header contains a control character");
         return text;
     }
 

@@ -113,7 +113,7 @@ final class BarFilter {
             loop.response.parse(answerHead, answerHead.length);
             return loop.response;
         } catch (BadMessageException impossible) {
-            throw new IllegalStateException("a head that was accepted is now refused", impossible);
+            throw new IllegalStateException("could not parse request headers that were accepted earlier", impossible);
         }
     }
 }

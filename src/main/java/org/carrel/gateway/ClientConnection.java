@@ -210,7 +210,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
             kept = again;
             return again;
         } catch (BadMessageException impossible) {
-            throw new IllegalStateException("a head that was accepted is now refused", impossible);
+            throw new IllegalStateException("could not parse request headers that were accepted earlier", impossible);
         }
     }
 
@@ -403,13 +403,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
         }
         switch (stage) {
             case HEAD -> {
-                if (!reader.isEmpty() && silent > silences.head().toNanos()) slow("the head took too long");
+                if (!reader.isEmpty() && silent > silences.head().toNanos()) slow("timed out waiting for the request headers");
                 else if (reader.isEmpty() && (silent > silences.keepAlive().toNanos() || loop.parts.isDraining()))
                     channel.close();
             }
             case BODY -> {
                 boolean ours = exchange != null && !exchange.wantsBody();
-                if (!ours && silent > silences.body().toNanos()) slow("the body took too long");
+                if (!ours && silent > silences.body().toNanos()) slow("timed out waiting for the request body");
                 else if (exchange != null) exchange.tick(now);
             }
             case ANSWER -> {
@@ -472,7 +472,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
         }
         byte[] early = reader.waitingBytes();
         if (early.length > Departure.EARLY_BYTES) {
-            fail(431, "the head is too long to be handed over; try again");
+            fail(431, "the request headers are too large to pass to the new process during a restart; try again");
             return;
         }
         if (to.give(new Kept(early), channel)) channel.close();

@@ -36,6 +36,6 @@ final class ClientFaults {
         }
         // a reset between two looks at a socket shows as "not connected"
         if (!(cause instanceof IOException || cause instanceof NotYetConnectedException))
-            log.error("a client's connection broke from={}", from.getHostAddress(), cause);
+            log.error("client connection failed from={}", from.getHostAddress(), cause);
     }
 }

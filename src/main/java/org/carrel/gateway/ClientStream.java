@@ -118,7 +118,7 @@ final class ClientStream implements Client, ServerStream.Listener, StreamGate.En
             case Decision.Proxy to -> worker.proxy.carry(this, request, to);
             case Decision.Page page -> PageExchange.begin(this, request, page);
             case Decision.Reply(var reply) -> Answers.reply(this, request, reply);
-            case Decision.Upgrade _ -> throw new IllegalStateException("no stream can ask for an upgrade");
+            case Decision.Upgrade _ -> throw new IllegalStateException("an HTTP/2 stream cannot request a protocol upgrade");
         }
         resume();
     }
@@ -142,7 +142,7 @@ final class ClientStream implements Client, ServerStream.Listener, StreamGate.En
             kept = again;
             return again;
         } catch (BadMessageException impossible) {
-            throw new IllegalStateException("a head that was accepted is now refused", impossible);
+            throw new IllegalStateException("could not parse request headers that were accepted earlier", impossible);
         }
     }
 
@@ -245,7 +245,7 @@ final class ClientStream implements Client, ServerStream.Listener, StreamGate.En
         try {
             answer.write(bytes);
         } catch (BadMessageException unsound) {
-            log.error("an answer can't be said in HTTP/2 why=\"{}\"", unsound.why());
+            log.error("could not convert response to HTTP/2 why=\"{}\"", unsound.why());
             cutOff();
         } finally {
             bytes.release();
@@ -325,10 +325,10 @@ final class ClientStream implements Client, ServerStream.Listener, StreamGate.En
         if (now - stuckSince > silences.stall().toNanos()) cutOff();
         else if (now - bodySince > silences.body().toNanos()) {
             loop.parts.metrics.refused(Refusal.SLOW);
-            fail(408, "the body took too long");
+            fail(408, "timed out waiting for the request body");
         } else if (!entered && !answerBegun && now - arrived > silences.head().toNanos()) {
             loop.parts.metrics.refused(Refusal.LIMIT);
-            fail(503, "too many requests at once; try again");
+            fail(503, "the server is handling too many requests; try again");
         } else if (exchange != null) exchange.tick(now);
     }
 

@@ -56,11 +56,10 @@ final class CopyAttempts {
     private static Hindrance brokeOff(String how) {
         return new Hindrance.Refused(
                 502,
-                "The copy of this service that was asked broke off without an answer, and no other could be asked"
-                        + " instead." + how + " Look whether it was done before you try again.");
+                "The service replica that handled this request failed to respond," + " and the request could not be retried on another replica." + how + " Check whether the request took effect before you try again.");
     }
 
     private static Hindrance unready() {
-        return new Hindrance.Refused(503, "No copy of this service answers just now. Try again in a moment.");
+        return new Hindrance.Refused(503, "No replica of this service is responding right now. Try again in a moment.");
     }
 }

@@ -59,7 +59,7 @@ final class EventStream {
         if (!parts.eventSlots.tryAcquire()) {
             parts.metrics.refused(Refusal.LIMIT);
             feed.close();
-            exchange.give(Answer.text(503, "503: too many event streams at once\n"));
+            exchange.give(Answer.text(503, "503: the server has too many open event streams\n"));
             return;
         }
         try (feed) {

@@ -158,7 +158,7 @@ public final class Gateway implements Departure.Leaving, AutoCloseable {
         var bound = (ready.isPresent() ? bootstrap.register() : bootstrap.bind(address)).awaitUninterruptibly();
         if (!bound.isSuccess())
             throw new IOException(
-                    "can't listen on " + address + ": " + bound.cause().getMessage(), bound.cause());
+                    "could not listen on " + address + ": " + bound.cause().getMessage(), bound.cause());
         listeners.add(bound.channel());
     }
 
@@ -167,7 +167,7 @@ public final class Gateway implements Departure.Leaving, AutoCloseable {
         try {
             return Optional.of(LocalListener.open(path, group, channel -> workers.get(channel.eventLoop())));
         } catch (IOException | RuntimeException without) {
-            log.warn("no local socket: commands here need a token path={} cause=\"{}\"", path, without.toString());
+            log.warn("could not open local socket, commands on this node will need a token path={} cause=\"{}\"", path, without.toString());
             return Optional.empty();
         }
     }
@@ -210,7 +210,7 @@ public final class Gateway implements Departure.Leaving, AutoCloseable {
         List<Listening> duplicates = new ArrayList<>();
         for (Channel listener : listeners) {
             if (!(listener instanceof UnixChannel unix))
-                throw new IOException("without native epoll sockets can't be handed over; stop and start instead");
+                throw new IOException("a hot restart requires native epoll, which is not" + " available; stop Carrel and start it again instead");
             duplicates.add(new Listening(
                     (InetSocketAddress) listener.localAddress(),
                     Sockets.of(unix).getFirst()));

@@ -28,9 +28,9 @@ public record GatewaySettings(
         boolean nativeEpoll,
         Optional<Path> local) {
     public GatewaySettings {
-        require(!listen.isEmpty(), "the gateway needs an address to listen on");
-        require(eventLoops >= 1 && eventLoops <= 64, "event loops must be 1 to 64, not " + eventLoops);
-        require(!drainDeadline.isNegative(), "the drain deadline can't be negative");
+        require(!listen.isEmpty(), "the gateway needs at least one address to listen on");
+        require(eventLoops >= 1 && eventLoops <= 64, "the number of event loops must be from 1 to 64, not " + eventLoops);
+        require(!drainDeadline.isNegative(), "the drain deadline must not be negative");
         listen = List.copyOf(listen);
         trustedProxies = List.copyOf(trustedProxies);
     }

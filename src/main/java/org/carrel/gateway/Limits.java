@@ -16,10 +16,10 @@ public record Limits(Sizes sizes, Counts counts, Silences silences) {
         public static final Sizes DEFAULT = new Sizes(32 * 1024, 100, 1024 * 1024, 64L * 1024 * 1024);
 
         public Sizes {
-            require(headBytes >= 1024 && headBytes <= 1 << 20, "head bytes must be 1 KiB to 1 MiB, not " + headBytes);
-            require(headFields >= 10 && headFields <= 10_000, "head fields must be 10 to 10,000, not " + headFields);
-            require(pageBodyBytes >= 0, "page body bytes can't be negative");
-            require(frameBytes >= 125, "frame bytes must be at least 125");
+            require(headBytes >= 1024 && headBytes <= 1 << 20, "the header size limit must be from 1 KiB to 1 MiB, not " + headBytes);
+            require(headFields >= 10 && headFields <= 10_000, "the limit on the number of headers must be from 10 to 10,000, not " + headFields);
+            require(pageBodyBytes >= 0, "the body size limit for portal requests must not be negative");
+            require(frameBytes >= 125, "the WebSocket frame size limit must be at least 125 bytes");
         }
     }
 
@@ -42,10 +42,10 @@ public record Limits(Sizes sizes, Counts counts, Silences silences) {
         public static final Counts DEFAULT = new Counts(32_768, 4_096, 100_000, 1_000, 8_192, 256, 64);
 
         public Counts {
-            require(connections > 0 && connectionsPerAddress > 0, "there must be room for a connection");
-            require(requestsPerConnection > 0, "a connection must carry a request");
-            require(pagesAtOnce > 0 && eventStreams >= 0, "there must be room for a page");
-            require(upstreamPerSession > 0 && idleUpstreamPerSession >= 0, "there must be room for a session");
+            require(connections > 0 && connectionsPerAddress > 0, "the connection limits must be at least 1");
+            require(requestsPerConnection > 0, "the limit on requests per connection must be at least 1");
+            require(pagesAtOnce > 0 && eventStreams >= 0, "the limit on concurrent page requests must be at least 1," + " and the event stream limit must not be negative");
+            require(upstreamPerSession > 0 && idleUpstreamPerSession >= 0, "the limit on connections per session must be at least 1," + " and the idle connection limit must not be negative");
         }
     }
 
@@ -85,7 +85,7 @@ public record Limits(Sizes sizes, Counts counts, Silences silences) {
             require(
                     !shortest(head, body, keepAlive, connect, answer, upstreamIdle, stall, ping, recheck)
                             .isZero(),
-                    "a time limit must be more than 0");
+                    "every gateway timeout must be greater than 0");
         }
 
         Duration precision() {

@@ -72,7 +72,7 @@ final class LocalListener implements AutoCloseable {
                 .awaitUninterruptibly();
         if (!bound.isSuccess())
             throw new IOException(
-                    "can't listen at " + path + ": " + bound.cause().getMessage(), bound.cause());
+                    "could not listen on " + path + ": " + bound.cause().getMessage(), bound.cause());
         listener.channel = bound.channel();
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
         return listener;
@@ -90,9 +90,9 @@ final class LocalListener implements AutoCloseable {
         try {
             int peer = asker.peerCredentials().uid();
             if (peer == 0 || peer == uid) return true;
-            log.warn("local socket refused uid={} path={}", peer, path);
+            log.warn("refused local socket connection from another user uid={} path={}", peer, path);
         } catch (IOException untold) {
-            log.warn("local socket refused somebody the kernel doesn't name cause=\"{}\"", untold.getMessage());
+            log.warn("refused local socket connection, could not identify the user cause=\"{}\"", untold.getMessage());
         }
         return false;
     }

@@ -13,17 +13,17 @@ final class OriginRules {
     /// @return why it is refused; empty when it isn't
     static Optional<String> objection(RawRequest request, Proof proof, String scheme) {
         int given = request.fields().times(KnownField.ORIGIN);
-        if (given > 1) return Optional.of("more than one Origin");
+        if (given > 1) return Optional.of("the request has more than one Origin header");
         boolean own = given == 1
                 && request.fields().only(KnownField.ORIGIN).orElseThrow().equals(scheme + "://" + request.authority());
         if (!request.upgrade().isEmpty()) {
-            if (given == 1 && !own) return Optional.of("an upgrade asked for by another origin");
-            if (given == 0 && proof == Proof.COOKIE) return Optional.of("an upgrade without Origin");
+            if (given == 1 && !own) return Optional.of("cross-origin upgrade requests are not allowed");
+            if (given == 0 && proof == Proof.COOKIE) return Optional.of("an upgrade request that uses a cookie must have an Origin header");
             return Optional.empty();
         }
         if (proof != Proof.COOKIE || isSafe(request)) return Optional.empty();
-        if (given == 1 && !own && !isOwnUnnamed(request)) return Optional.of("an unsafe request from another origin");
-        if (given == 0 && isFromElsewhere(request)) return Optional.of("an unsafe request from another site");
+        if (given == 1 && !own && !isOwnUnnamed(request)) return Optional.of("cross-origin requests that change data are not allowed");
+        if (given == 0 && isFromElsewhere(request)) return Optional.of("cross-site requests that change data are not allowed");
         return Optional.empty();
     }
 

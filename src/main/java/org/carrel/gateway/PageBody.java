@@ -109,13 +109,13 @@ final class PageBody extends InputStream {
     private void await() throws IOException {
         long left = patienceNanos;
         while (parts.isEmpty() && !ended) {
-            if (broken) throw new Unfinished("the client went away in the middle of a body");
-            if (left <= 0) throw new Unfinished("the client was too slow with a body");
+            if (broken) throw new Unfinished("the client disconnected while sending the request body");
+            if (left <= 0) throw new Unfinished("timed out waiting for the client to send the request body");
             try {
                 left = changed.awaitNanos(left);
             } catch (InterruptedException stopped) {
                 Thread.currentThread().interrupt();
-                throw new IOException("stopped while reading a body", stopped);
+                throw new IOException("interrupted while reading the request body", stopped);
             }
         }
     }

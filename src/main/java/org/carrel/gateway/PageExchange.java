@@ -50,7 +50,7 @@ final class PageExchange implements Exchange, EventStream.Asked {
         GatewayParts parts = client.loop().parts;
         if (!parts.pageSlots.tryAcquire()) {
             parts.metrics.refused(Refusal.LIMIT);
-            client.fail(503, "too many requests at once; try again in a moment");
+            client.fail(503, "the server is handling too many requests; try again in a moment");
             return;
         }
         PageExchange exchange = new PageExchange(client, request, page.head(), page.identity());
@@ -100,8 +100,8 @@ final class PageExchange implements Exchange, EventStream.Asked {
     }
 
     private Answer.Whole broke(Throwable cause) {
-        log.error("page broke method={} path={} request={}", head.method(), head.path(), head.id(), cause);
-        return Answer.text(500, "500: something broke here. The log has more, under request " + head.id() + ".\n");
+        log.error("could not serve page method={} path={} request={}", head.method(), head.path(), head.id(), cause);
+        return Answer.text(500, "500: internal server error. For details, search the server log for request " + head.id() + ".\n");
     }
 
     private void write(Answer.Whole answer) {

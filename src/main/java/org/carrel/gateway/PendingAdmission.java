@@ -38,7 +38,7 @@ final class PendingAdmission implements Exchange {
     static void begin(Client client, Decision.Proxy to, Leases leases, Caller caller) {
         GatewayParts parts = client.loop().parts;
         if (!parts.pageSlots.tryAcquire()) {
-            client.fail(503, "too many requests at once");
+            client.fail(503, "the server is handling too many requests");
             return;
         }
         PendingAdmission waiting = new PendingAdmission(client, to, leases, caller);
@@ -59,7 +59,7 @@ final class PendingAdmission implements Exchange {
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException broken) {
-            log.error("admission broke session={} request={}", key.session(), to.id(), broken);
+            log.error("could not check access to session session={} request={}", key.session(), to.id(), broken);
             loop.run(this::broke);
         } finally {
             parts.pageSlots.release();
@@ -67,7 +67,7 @@ final class PendingAdmission implements Exchange {
     }
 
     private void broke() {
-        if (client.isServing(this)) client.fail(500, "something broke here; request " + to.id());
+        if (client.isServing(this)) client.fail(500, "internal server error; for details, search the server log for request " + to.id());
     }
 
     /// Who may listen at its socket is looked up here, because event loops don't touch files.
@@ -80,10 +80,10 @@ final class PendingAdmission implements Exchange {
         } catch (IOException gone) {
             open.lease().close();
             log.warn(
-                    "a session's socket has no place session={} cause=\"{}\"",
+                    "could not locate session socket session={} cause=\"{}\"",
                     to.place().id(),
                     gone.toString());
-            failed(new Hindrance.Silent(false, "its socket is gone"));
+            failed(new Hindrance.Silent(false, "the session's socket no longer exists"));
         }
     }
 
@@ -122,7 +122,7 @@ final class PendingAdmission implements Exchange {
 
     @Override
     public void recheck() {
-        if (!to.lease().by().standing().holds()) client.fail(401, "signed out meanwhile");
+        if (!to.lease().by().standing().holds()) client.fail(401, "you were signed out while the request was in progress");
     }
 
     @Override

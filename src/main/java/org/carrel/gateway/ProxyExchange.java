@@ -282,8 +282,8 @@ final class ProxyExchange implements Exchange, UpstreamLine.Waiter, UpstreamDial
     @Override
     public void upstreamClosed(boolean begun) {
         String how = begun
-                ? "It closed the connection in the middle of its answer's first lines."
-                : "It closed the connection without an answer.";
+                ? "The app closed the connection while sending its response headers."
+                : "The app closed the connection without sending a response.";
         upstreamFailed(begun ? new Hindrance.Unsound(how) : new Hindrance.BrokeOff(how), how);
     }
 
@@ -291,7 +291,7 @@ final class ProxyExchange implements Exchange, UpstreamLine.Waiter, UpstreamDial
         if (over) return;
         if (answerBegun) {
             stop();
-            log.info("answer cut off session={} request={} why=\"{}\"", held.key.session(), to.id(), how);
+            log.info("response interrupted session={} request={} why=\"{}\"", held.key.session(), to.id(), how);
             client.cutOff();
             return;
         }
@@ -324,7 +324,7 @@ final class ProxyExchange implements Exchange, UpstreamLine.Waiter, UpstreamDial
         stop();
         if (why instanceof Hindrance.Silent silent) {
             log.info(
-                    "session did not answer session={} request={} busy={} why=\"{}\" cause=\"{}\"",
+                    "session did not respond session={} request={} busy={} why=\"{}\" cause=\"{}\"",
                     held.key.session(),
                     to.id(),
                     silent.busy(),
@@ -333,9 +333,9 @@ final class ProxyExchange implements Exchange, UpstreamLine.Waiter, UpstreamDial
             if (!silent.busy()) held.end();
         }
         if (why instanceof Hindrance.BrokeOff(var how))
-            log.info("session broke off session={} request={} why=\"{}\"", held.key.session(), to.id(), how);
+            log.info("session closed the connection unexpectedly session={} request={} why=\"{}\"", held.key.session(), to.id(), how);
         if (why instanceof Hindrance.Unsound(var how))
-            log.info("session answered wrongly session={} request={} why=\"{}\"", held.key.session(), to.id(), how);
+            log.info("session sent an invalid response session={} request={} why=\"{}\"", held.key.session(), to.id(), how);
         caller.failed(client, to, why, remedy);
         client.resume();
     }
@@ -375,7 +375,7 @@ final class ProxyExchange implements Exchange, UpstreamLine.Waiter, UpstreamDial
         if (now - lastMove > silences.answer().toNanos()) {
             UpstreamConnection silent = upstream;
             pooled = false;
-            String how = "no answer for " + silences.answer();
+            String how = "the session did not respond within " + silences.answer();
             upstreamFailed(new Hindrance.Silent(true, how), how);
             if (silent != null) silent.close();
         }
@@ -385,7 +385,7 @@ final class ProxyExchange implements Exchange, UpstreamLine.Waiter, UpstreamDial
     @Override
     public void recheck() {
         if (!held.isStillProved())
-            endForGood(new Hindrance.Unproved(new Identity.Refused(401, "signed out meanwhile")));
+            endForGood(new Hindrance.Unproved(new Identity.Refused(401, "you were signed out while the request was in progress")));
         else if (longLived && !lease.stillAllowed()) endForGood(new Verdict.Absent());
     }
 

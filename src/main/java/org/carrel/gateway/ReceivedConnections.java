@@ -89,7 +89,7 @@ final class ReceivedConnections {
                 open.lease().close();
             } else
                 log.info(
-                        "a connection that was handed over is no longer allowed session={} user={} proved={} verdict={}",
+                        "closed connection from the old process, access is no" + " longer allowed session={} user={} proved={} verdict={}",
                         holder.sessionId(),
                         holder.principal().user(),
                         known.isPresent(),
@@ -97,7 +97,7 @@ final class ReceivedConnections {
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         } catch (IOException | RuntimeException broken) {
-            log.warn("a connection that was handed over can't be taken up", broken);
+            log.warn("could not take over connection from the old process", broken);
         }
         handedConnection.drop();
     }

@@ -46,7 +46,7 @@ final class RequestReader {
     boolean takeHead() throws BadMessageException {
         ByteBuf in = waiting();
         byte first = in.getByte(in.readerIndex());
-        if (first < 'A' || first > 'Z') throw new BadMessageException(400, "this is not HTTP");
+        if (first < 'A' || first > 'Z') throw new BadMessageException(400, "the request is not valid HTTP");
         int length = headEnd.find(in);
         if (length < 0) return false;
         headEnd.reset();

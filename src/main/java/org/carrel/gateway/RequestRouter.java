@@ -33,8 +33,7 @@ final class RequestRouter {
     private static final String INTERFACE = "/api/";
     private static final String HEALTH = "/health/";
     private static final String UNTRUSTED =
-            "A user has published this app, and at this address it could act in your name."
-                    + " Open the portal by its host name, or ask an administrator to trust the app.";
+            "This app was published by a user, and at this address it could act with your permissions." + " Open the portal by its host name, or ask an administrator to mark the app as trusted.";
 
     private final Loop loop;
     private final GatewayParts parts;
@@ -50,7 +49,7 @@ final class RequestRouter {
     /// @throws BadMessageException when there is nobody to give it to
     Decision route(ClientIdentity client, RawRequest request) throws BadMessageException {
         if (request.isMethod("TRACE") || request.isMethod("CONNECT"))
-            throw new BadMessageException(405, "this method isn't served here");
+            throw new BadMessageException(405, "this HTTP method is not supported");
         Destination destination =
                 parts.addresses.get().locate(request.host(), request.authority(), request.path(), request.query());
         if (client.isLocal()) onlyInterface(destination, request);
@@ -68,7 +67,7 @@ final class RequestRouter {
         boolean served = request.path().startsWith(INTERFACE) || request.path().startsWith(HEALTH);
         if (!(destination instanceof Destination.Portal && served))
             throw new BadMessageException(
-                    403, "only the REST interface and /health/ are served on the node's own socket");
+                    403, "the node's local socket serves only the REST API and /health/");
     }
 
     private Decision route(ClientIdentity client, RawRequest request, Destination destination)
@@ -113,7 +112,7 @@ final class RequestRouter {
     /// outlive what it is for.
     private static void refuseServiceWorker(RawRequest request) throws BadMessageException {
         if (request.fields().times(KnownField.SERVICE_WORKER) > 0)
-            throw new BadMessageException(403, "no service worker has its home here");
+            throw new BadMessageException(403, "service workers are not allowed on this host");
     }
 
     /// A node, whom the door asks who it is: nothing a person has counts here.
@@ -124,7 +123,7 @@ final class RequestRouter {
                 asked.header("Sec-WebSocket-Version"),
                 asked.header("Sec-WebSocket-Protocol"));
         if (!request.isWebSocket() || head.isEmpty())
-            throw new BadMessageException(400, "other nodes enter here, and nobody else");
+            throw new BadMessageException(400, "this path accepts only WebSocket connections from other nodes of the cluster");
         return new Decision.Upgrade(door::welcome, head.get());
     }
 
@@ -160,7 +159,7 @@ final class RequestRouter {
         return attempts.next()
                 .map(copy -> proxy(client, request, copy, known, Optional.of(attempts), service.sandboxed()))
                 .orElseGet(() -> new Decision.Reply(
-                        Answer.text(503, "503: no copy of this service is ready; try again in a moment\n")
+                        Answer.text(503, "503: no replica of this service is ready; try again in a moment\n")
                                 .with("Retry-After", "2")));
     }
 

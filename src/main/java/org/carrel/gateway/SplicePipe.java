@@ -75,9 +75,9 @@ final class SplicePipe implements AutoCloseable {
             rest = to.alloc().directBuffer(bytes);
             ByteBuffer room = rest.internalNioBuffer(0, bytes);
             if (through.out.read(room, room.position(), room.limit()) != bytes)
-                throw new IOException("the pipe gave less than it took");
+                throw new IOException("read fewer bytes from the pipe than were written to it");
         } catch (IOException | OutOfMemoryError lost) {
-            log.error("bytes were lost between two sockets", lost);
+            log.error("lost data while relaying between two sockets", lost);
             if (rest != null) rest.release();
             close(); // what is left in it must reach nobody else
             to.close();
@@ -123,7 +123,7 @@ final class SplicePipe implements AutoCloseable {
             open.in.close();
             open.out.close();
         } catch (IOException failed) {
-            log.warn("pipe not closed cause={}", failed.toString());
+            log.warn("could not close pipe cause={}", failed.toString());
         }
     }
 }

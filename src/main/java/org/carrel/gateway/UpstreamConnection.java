@@ -88,7 +88,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
     }
 
     Channel channel() {
-        if (channel == null) throw new IllegalStateException("not connected yet");
+        if (channel == null) throw new IllegalStateException("the connection to the session is not open yet");
         return channel;
     }
 
@@ -153,7 +153,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
             dropPending();
             Asker broken = asker;
             context.close();
-            if (broken != null) broken.upstreamBroke("It sent what isn't sound HTTP: " + refused.why() + ".");
+            if (broken != null) broken.upstreamBroke("The app's response is not valid HTTP: " + refused.why() + ".");
         }
     }
 
@@ -194,7 +194,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
         Client client = asker.client();
         Body follows = answer.body(asker.asked().head());
         if (follows.isChunked() && !asker.asked().http11())
-            throw new BadMessageException(400, "chunks in an answer to HTTP/1.0");
+            throw new BadMessageException(400, "chunked encoding is not allowed in a response to an HTTP/1.0 request");
         reusable = answer.keepsAlive()
                 && !follows.endsWithClose()
                 && !asker.asked().isUpgrade();
@@ -257,7 +257,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void switchProtocols(RawResponse answer, Asker asker) throws BadMessageException {
-        if (!asker.switches(answer)) throw new BadMessageException(400, "it switches to a protocol nobody asked for");
+        if (!asker.switches(answer)) throw new BadMessageException(400, "the response switches to a protocol that the client did not request");
         ByteBuf early = pending;
         pending = null;
         if (early == null) return;
@@ -320,7 +320,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         // a reset between two looks at a socket shows as "not connected"
         if (!(cause instanceof IOException || cause instanceof NotYetConnectedException))
-            log.error("a session's connection broke session={}", owner.session(), cause);
+            log.error("connection to session failed session={}", owner.session(), cause);
         context.close();
     }
 }

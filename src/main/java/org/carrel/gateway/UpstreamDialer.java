@@ -61,7 +61,7 @@ final class UpstreamDialer {
         if (!held.hasRoom()) {
             if (caller.waitsForRoom()) return;
             loop.parts.metrics.refused(GatewayMetrics.Refusal.LIMIT);
-            caller.notConnected(new Hindrance.Refused(503, "too many connections to this session at once"), null);
+            caller.notConnected(new Hindrance.Refused(503, "this session has too many open connections"), null);
             return;
         }
         held.connecting();
@@ -104,7 +104,7 @@ final class UpstreamDialer {
     }
 
     private static Hindrance unreached() {
-        return new Hindrance.Silent(false, "its machine can't be reached");
+        return new Hindrance.Silent(false, "the session's node is unreachable");
     }
 
     private void dialled(Future<?> done, Channel channel, UpstreamConnection fresh, int triesLeft) {
@@ -113,7 +113,7 @@ final class UpstreamDialer {
             if (!caller.stillWants() || waitsForRoom(done.cause())) return;
             if (isQueueFull(done.cause()) && triesLeft > 0)
                 loop.executor.schedule(() -> again(triesLeft - 1), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-            else caller.notConnected(new Hindrance.Silent(false, "it accepts no connection"), done.cause());
+            else caller.notConnected(new Hindrance.Silent(false, "the session is not accepting connections"), done.cause());
             return;
         }
         held.connected();
@@ -125,12 +125,12 @@ final class UpstreamDialer {
         if (stranger.isPresent()) {
             channel.close();
             log.warn(
-                    "foreign socket refused session={} request={} expected_uid={} peer=\"{}\"",
+                    "refused session socket owned by another user" + " session={} request={} expected_uid={} peer=\"{}\"",
                     held.key.session(),
                     request,
                     held.socketOwner.get().uid(),
                     stranger.get());
-            caller.notConnected(new Hindrance.Silent(false, "its socket is held by another user"), null);
+            caller.notConnected(new Hindrance.Silent(false, "the session's socket is owned by another user"), null);
             return;
         }
         caller.connected(fresh);

@@ -82,7 +82,7 @@ final class WebSocketRelay extends ByteRelay {
     private void refuse(FrameException broken) {
         connection.loop().parts.metrics.refused(Refusal.FRAME);
         log.info(
-                "websocket refused code={} why=\"{}\" session={} user={}",
+                "websocket frame refused code={} why=\"{}\" session={} user={}",
                 broken.code(),
                 broken.getMessage(),
                 held.key.session(),
@@ -131,7 +131,7 @@ final class WebSocketRelay extends ByteRelay {
         if (silent < silences.ping().toNanos() * (pings + 1)) return;
         if (pings == MISSED_PINGS) {
             log.info(
-                    "websocket client is gone session={} user={}",
+                    "websocket client stopped responding to pings session={} user={}",
                     held.key.session(),
                     held.key.by().principal().user());
             client.close();
@@ -153,7 +153,7 @@ final class WebSocketRelay extends ByteRelay {
 
     private void dismiss(String why) {
         log.info(
-                "websocket ended code={} why=\"{}\" session={} user={}",
+                "websocket closed code={} why=\"{}\" session={} user={}",
                 ControlFrames.POLICY,
                 why,
                 held.key.session(),
@@ -163,7 +163,7 @@ final class WebSocketRelay extends ByteRelay {
 
     @Override
     public void drain() {
-        close(ControlFrames.GOING_AWAY, "the gateway is going away");
+        close(ControlFrames.GOING_AWAY, "the gateway is shutting down");
     }
 
     @Override

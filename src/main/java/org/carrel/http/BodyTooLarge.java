@@ -5,6 +5,6 @@ import java.io.IOException;
 /// Becomes a 413 where no handler has better words.
 public final class BodyTooLarge extends IOException {
     public BodyTooLarge(long mostBytes) {
-        super("a body of more than " + mostBytes + " bytes");
+        super("the request body is larger than the limit of " + mostBytes + " bytes");
     }
 }

@@ -86,7 +86,7 @@ public final class AuthFaces {
                 try {
                     return tokens.make(user, scopes, life);
                 } catch (IOException disk) {
-                    throw WriteFault.unwritten("the token can't be written down", disk);
+                    throw WriteFault.unwritten("could not save the token", disk);
                 }
             }
 
@@ -95,7 +95,7 @@ public final class AuthFaces {
                 try {
                     return tokens.take(user, scopes, life, digest);
                 } catch (IOException disk) {
-                    throw WriteFault.unwritten("the token can't be written down", disk);
+                    throw WriteFault.unwritten("could not save the token", disk);
                 }
             }
 
@@ -104,7 +104,7 @@ public final class AuthFaces {
                 try {
                     return tokens.takeSigned(user, digest, key);
                 } catch (IOException disk) {
-                    throw WriteFault.unwritten("the token can't be written down", disk);
+                    throw WriteFault.unwritten("could not save the token", disk);
                 }
             }
 
@@ -123,7 +123,7 @@ public final class AuthFaces {
                 try {
                     return tokens.revoke(user, id);
                 } catch (IOException disk) {
-                    throw WriteFault.unwritten("the token can't be taken back", disk);
+                    throw WriteFault.unwritten("could not revoke the token", disk);
                 }
             }
         };

@@ -62,7 +62,7 @@ final class BrandedFiles {
                         // an SVG opened by itself is a page that could hold scripts
                         .with("Content-Security-Policy", "sandbox");
             } catch (IOException gone) {
-                throw new UncheckedIOException("the logo can't be read: " + logo.file(), gone);
+                throw new UncheckedIOException("could not read the logo file: " + logo.file(), gone);
             }
         });
     }

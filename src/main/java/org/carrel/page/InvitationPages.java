@@ -32,7 +32,7 @@ final class InvitationPages {
     Answer accept(Request request) throws IOException, InterruptedException {
         Optional<String> foreign = Csrf.foreign(request.head());
         if (foreign.isPresent())
-            return means.refusal(request, 403, "refused", "Not signed in", "Open the link again: " + foreign.get());
+            return means.refusal(request, 403, "refused", "Sign-in failed", "Open the invitation link again: " + foreign.get());
         FormFields form = FormFields.read(request).orElse(new FormFields(java.util.Map.of()));
         String code = form.field("code");
         return switch (invitations.accept(code, form.field("user"), form.field("password"))) {
@@ -69,15 +69,15 @@ final class InvitationPages {
                         request,
                         410,
                         "invitation",
-                        "This link no longer works",
-                        "It has been used, or is too old. If you have chosen a password, sign in with it; else ask for a new link.");
+                        "This link is no longer valid",
+                        "This invitation link has already been used or has expired. If you have" + " already set a password, sign in with it. Otherwise, ask for a new link.");
             case Found.Full(int places) ->
                 means.refusal(
                         request,
                         410,
                         "invitation",
-                        "This link no longer works",
-                        "All " + places + " places are taken. Ask who gave you the link.");
+                        "This link is no longer valid",
+                        "All " + places + " places on this invitation link are taken. Contact the person who sent you the link.");
         };
     }
 }

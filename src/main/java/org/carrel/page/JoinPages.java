@@ -25,8 +25,7 @@ import org.carrel.port.SharingAnswer;
 /// A GET changes nothing: mail programs open links to look at them.
 final class JoinPages {
     private static final String EXPOSED =
-            "At this address the pages of this app could do in the portal what you can do."
-                    + " An administrator can give sessions addresses of their own (sessions.domain).";
+            "At this address, the app's pages could act in the portal with your permissions. An" + " administrator can prevent this by giving each session its own host name" + " (sessions.domain).";
 
     private final PageContext means;
 
@@ -47,7 +46,7 @@ final class JoinPages {
                 session.map(Session::id).flatMap(id -> link.isEmpty() ? means.mayUse(id, who) : means.own(id, who));
         if (theirs.isPresent()) return PageWriter.redirect(302, means.addressOf(theirs.get(), request.head()));
         if (link.isEmpty() || !who.may(Scope.USE))
-            return over(request, "It has ended. Ask who gave it to you for another one.");
+            return over(request, "This share link is no longer valid. Ask the person who sent it for a new link.");
         return page(request, who, session.get(), code, Optional.of(link.get()));
     }
 
@@ -101,7 +100,7 @@ final class JoinPages {
     Answer join(Request request, Principal who) throws IOException, InterruptedException {
         FormFields form = FormFields.read(request).orElse(new FormFields(Map.of()));
         Optional<String> objection = means.auth().csrf().objectionToForm(request, form.field("csrf"));
-        if (objection.isPresent()) return means.refusal(request, 403, "refused", "You haven't joined", objection.get());
+        if (objection.isPresent()) return means.refusal(request, 403, "refused", "Could not join the session", objection.get());
         if (!(who.user() instanceof UserId user) || !who.may(Scope.USE)) return means.absent(request);
         Optional<ShareCode> code = ShareCode.read(form.field("code"));
         Optional<Session> session =
@@ -121,7 +120,7 @@ final class JoinPages {
     }
 
     private Answer over(Request request, String why) {
-        return means.refusal(request, 410, "not-shared", "You can't come into this session", why);
+        return means.refusal(request, 410, "not-shared", "You cannot join this session", why);
     }
 
     private static String sentence(String why) {

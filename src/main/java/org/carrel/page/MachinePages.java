@@ -32,11 +32,11 @@ final class MachinePages {
         try {
             wanted = means.pools().want(app.pool(), user);
         } catch (IOException silent) {
-            String why = "Who manages its machines doesn't answer; try again in a moment.";
-            return means.notNow(request, "silent", "No machine just now", why, SOON);
+            String why = "The server that manages the cloud machines is not responding; try again in a moment.";
+            return means.notNow(request, "silent", "No machine is available right now", why, SOON);
         } catch (IllegalArgumentException none) {
             String why = String.valueOf(none.getMessage());
-            return means.notNow(request, "impossible", "It can't be started", why, Duration.ofMinutes(1));
+            return means.notNow(request, "impossible", "This app cannot be started", why, Duration.ofMinutes(1));
         }
         Optional<String> machine =
                 wanted instanceof Wanted.Given given ? given.place().machine().map(Rented::id) : Optional.empty();

@@ -83,7 +83,7 @@ final class OriginHandoverPages {
             case Origin.OfSession(var id) -> "session=" + id;
             case Origin.OfService(var app) -> "service=" + app + "&host=" + head.host();
             case Origin.OfPortal _, Origin.BelowPortal _ ->
-                throw new IllegalArgumentException("the portal hands over to others only");
+                throw new IllegalArgumentException("the target of a sign-in handover must be a session or a service, not the portal");
         };
     }
 
@@ -98,7 +98,7 @@ final class OriginHandoverPages {
         RequestHead head = request.head();
         boolean visits = who.user() instanceof Visitor;
         boolean meant = visits ? Navigation.wantsVisit(head) : Navigation.wantsPage(head) || Navigation.isFrame(head);
-        if (!meant) return Problems.of(head, 403, "only a browser's navigation is handed over");
+        if (!meant) return Problems.of(head, 403, "this URL only works when it is opened as a page in a browser");
         boolean service = request.parameters().containsKey("service");
         Optional<Goal> goal = service ? service(request, who) : session(request, who);
         if (goal.isEmpty()) return past(request);
@@ -108,8 +108,8 @@ final class OriginHandoverPages {
                             request,
                             400,
                             "bad-request",
-                            "That didn't work",
-                            "Open it again by its own address or your list."));
+                            "Could not open the session",
+                            "Open the session again from its own URL or from your list of sessions."));
         } catch (IOException silent) {
             return unreached(request, goal.get().keeper(), silent, "/web");
         }
@@ -214,7 +214,7 @@ final class OriginHandoverPages {
     /// 3, on the service's host
     Answer enter(Request request, Destination.BesideService place) throws InterruptedException {
         String copy = request.parameters().getOrDefault("copy", "");
-        if (!SessionId.isWellFormed(copy)) return Problems.of(request.head(), 400, "this is not the whole address");
+        if (!SessionId.isWellFormed(copy)) return Problems.of(request.head(), 400, "the URL is incomplete: the copy parameter is missing or invalid");
         Origin origin = new Origin.OfService(place.app());
         return enter(request, new SessionId(copy), origin, Addresses.BESIDE + "/web");
     }
@@ -222,7 +222,7 @@ final class OriginHandoverPages {
     private Answer enter(Request request, SessionId keeper, Origin origin, String web) throws InterruptedException {
         RequestHead head = request.head();
         if (!Navigation.wantsPage(head) && !Navigation.isFrame(head))
-            return Problems.of(head, 403, "only a browser's navigation enters here");
+            return Problems.of(head, 403, "this URL only works when it is opened as a page in a browser");
         String next = SafePath.orRoot(request.parameters().getOrDefault("next", "/"));
         String code = request.parameters().getOrDefault("code", "");
         Optional<Header> cookie;
@@ -259,18 +259,18 @@ final class OriginHandoverPages {
     }
 
     private Answer unreached(Request request, SessionId session, IOException silent, String web) {
-        LOG.warn("no hand-over session={} cause=\"{}\"", session, silent.getMessage());
+        LOG.warn("could not hand over sign-in to session session={} cause=\"{}\"", session, silent.getMessage());
         Optional<Session> own = request.principal().flatMap(who -> means.own(session, who));
         if (own.isPresent() && means.isUnreachable(session))
             return PageWriter.redirect(
                     302,
                     means.portal(request.head())
                             + PageContext.startPath(own.get().key()));
-        String why = "Your session may well be running; try again in a moment.";
+        String why = "Your session is probably still running; try again in a moment.";
         if (!Navigation.wantsPage(request.head())) return Problems.named(request.head(), 503, "unreachable", why);
         String portal = means.portal(request.head()) + "/";
         return means.notice(
-                request, 503, "unreachable", "Its machine doesn't answer", why, portal, "Back to your sessions", web);
+                request, 503, "unreachable", "The session's server is not responding", why, portal, "Back to your sessions", web);
     }
 
     private Answer tooOften(Request request, String next, String web) {
@@ -278,9 +278,8 @@ final class OriginHandoverPages {
                 request,
                 400,
                 "cookies",
-                "This link holds only once",
-                "It was used before, is too old, or your browser keeps no cookies for this address. Open the session"
-                        + " again.",
+                "This link can only be used once",
+                "This link has already been used or has expired, or your browser" + " blocks cookies for this site. Open the session again.",
                 next,
                 "Open the session",
                 web);

@@ -74,7 +74,7 @@ record PageContext(
 
     /// A page that leads on at once, as if the user had clicked on a link of ours.
     Answer.Whole onward(RequestHead head, String where) {
-        String words = writer.words(head).getOrDefault("notice.next", "Go on");
+        String words = writer.words(head).getOrDefault("notice.next", "Continue");
         Map<String, String> places = Map.of("onward", PageWriter.escaped(where), "words", PageWriter.escaped(words));
         return writer.page(head, 200, new PageFacts.OnwardFacts(), "/web", List.of(), places);
     }
@@ -250,7 +250,7 @@ record PageContext(
 
     Answer.Whole absent(Request request) {
         return refusal(
-                request, 404, "not-found", "Nothing here", "There is no such page or session, or it isn't yours.");
+                request, 404, "not-found", "Page not found", "This page or session does not exist, or it belongs to another user.");
     }
 
     /// absent unless its app is a published one

@@ -165,14 +165,14 @@ public final class PortalPages implements Pages {
         if (path.equals("/metrics") || path.startsWith("/health/")) return ops.answer(request);
         if (path.startsWith("/api/")) return renewing(request, ExpectedRefusals.toScript(head, api.answer(request)));
         if (request.principal().filter(Principal::onlyPublishes).isPresent() && needsUser(path))
-            return Problems.of(head, 403, "this token is for publishing; pages need the scope use");
+            return Problems.of(head, 403, "this token can only be used for publishing; portal pages require the scope \"use\"");
         if (MultiplexedEvents.areMeant(head)) return joined.answer(request);
         return switch (head.method()) {
             case "GET", "HEAD" -> FrameSignInPages.keepingOpener(head, show(request, path));
             case "POST" -> FrameSignInPages.keepingOpener(head, post(request, path));
             // HAProxy's plain `option httpchk` asks so whether somebody is here
             case "OPTIONS" -> Answer.empty(204).with("Allow", METHODS);
-            default -> Problems.of(head, 405, "pages know " + METHODS).with("Allow", METHODS);
+            default -> Problems.of(head, 405, "method not allowed; portal pages support " + METHODS).with("Allow", METHODS);
         };
     }
 
@@ -223,7 +223,7 @@ public final class PortalPages implements Pages {
         if (FramePages.areMeant(request)) return frames.portal(request);
         Optional<Principal> who = request.principal();
         if (who.isEmpty()) {
-            if (!Navigation.wantsPage(head)) return Problems.of(head, 401, "sign in first");
+            if (!Navigation.wantsPage(head)) return Problems.of(head, 401, "authentication required; sign in first");
             return signIn.leadThere(head);
         }
         return renewing(request, forUser(request, path, who.get()));
@@ -391,7 +391,7 @@ public final class PortalPages implements Pages {
         if (path.equals("/join") && who.isPresent()) return renewing(request, join.join(request, who.get()));
         if (!path.startsWith("/app/") || who.isEmpty())
             return means.refusal(
-                    request, who.isEmpty() ? 403 : 404, "refused", "This was refused", "Sign in and try again.");
+                    request, who.isEmpty() ? 403 : 404, "refused", "The request was refused", "Sign in and try again.");
         return renewing(request, start.agreed(request, who.get()));
     }
 

@@ -25,6 +25,6 @@ public record PortalSettings(
         boolean wholeLinks,
         ElsewhereRule elsewhere) {
     public PortalSettings {
-        require(portalHost.matches("[a-z0-9.-]+|\\[[0-9a-f:]+]"), "not a host name: " + portalHost);
+        require(portalHost.matches("[a-z0-9.-]+|\\[[0-9a-f:]+]"), "invalid host name: " + portalHost);
     }
 }

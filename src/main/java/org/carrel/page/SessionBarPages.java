@@ -123,7 +123,7 @@ final class SessionBarPages {
                             .with("session", place.id())
                             .asked(request.head()));
         LOG.info(
-                "bar act={} session={} user={} request={}",
+                "toolbar action requested act={} session={} user={} request={}",
                 place.path(),
                 place.id(),
                 user,
@@ -131,7 +131,7 @@ final class SessionBarPages {
         return session.map(it -> stateOf(it, request, user))
                 .orElseGet(() -> means.isUnreachable(place.id())
                         ? Problems.named(
-                                request.head(), 503, "unreachable", "its machine doesn't answer; start it anew")
+                                request.head(), 503, "unreachable", "the session's server is not responding; start the app again")
                         : absent(request));
     }
 
@@ -150,14 +150,14 @@ final class SessionBarPages {
     }
 
     private static Answer.Whole unproved(Request request) {
-        return Problems.named(request.head(), 401, "signed-out", "load the page again to sign in");
+        return Problems.named(request.head(), 401, "signed-out", "you are not signed in; reload the page to sign in");
     }
 
     private static Answer.Whole absent(Request request) {
-        return Problems.of(request.head(), 404, "there is no such thing here");
+        return Problems.of(request.head(), 404, "resource not found");
     }
 
     private static Answer.Whole wrongMethod(Request request, String allow) {
-        return Problems.of(request.head(), 405, "allowed: " + allow).with("Allow", allow);
+        return Problems.of(request.head(), 405, "method not allowed; use " + allow).with("Allow", allow);
     }
 }

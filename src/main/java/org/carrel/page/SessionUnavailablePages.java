@@ -71,11 +71,11 @@ final class SessionUnavailablePages {
                         place,
                         502,
                         "unsound",
-                        "The app answered wrongly",
-                        how + " Try again; if this stays, whoever wrote the app can mend it, and its log may say why.");
+                        "The app sent an invalid response",
+                        how + " Try again. If the problem continues, contact the" + " app's author. The app's log may show the cause.");
             case Hindrance.SigningOut() -> PageWriter.redirect(303, base(request, place) + "/sign-out");
             case Hindrance.Refused(var status, var why) ->
-                say(request, place, status, "refused", "This was refused", why);
+                say(request, place, status, "refused", "The request was refused", why);
         };
     }
 
@@ -86,7 +86,7 @@ final class SessionUnavailablePages {
                     request.head(),
                     503,
                     "unreachable",
-                    "the machine of this session doesn't answer; start the app anew, or try again later",
+                    "the session's server is not responding; start the app again, or try again later",
                     Duration.ofSeconds(5));
         return PageWriter.redirect(302, base(request, place) + PageContext.startPath(session.key()));
     }
@@ -94,11 +94,11 @@ final class SessionUnavailablePages {
     private Answer unproved(Request request, Destination.InSession place, Identity identity) {
         RequestHead head = request.head();
         if (identity instanceof Identity.Refused(var status, var why) && status != 401)
-            return say(request, place, status, "bad-request", "This can't be read", why);
+            return say(request, place, status, "bad-request", "The request is invalid", why);
         Optional<Session> visit = visits.visit(place.id()).filter(it -> Navigation.wantsVisit(head));
         if (visit.isPresent() && !place.ownOrigin()) return visits.own(visit.get(), "");
         if (visit.isEmpty() && !Navigation.wantsPage(head))
-            return Problems.named(head, 401, "signed-out", "load the page again to sign in")
+            return Problems.named(head, 401, "signed-out", "you are not signed in; reload the page to sign in")
                     .with("WWW-Authenticate", "Bearer realm=\"carrel\"");
         if (place.ownOrigin()) {
             Optional<Origin> service =
@@ -141,25 +141,25 @@ final class SessionUnavailablePages {
         Optional<Answer.Whole> past = means.past(request, place.id(), base(request, place), web(place));
         return past.isPresent()
                 ? past.get()
-                : say(request, place, 404, "not-found", "Nothing here", "There is no such session, or it isn't yours.");
+                : say(request, place, 404, "not-found", "Page not found", "This session does not exist, or it belongs to another user.");
     }
 
     private Answer silent(Request request, Destination.InSession place, boolean busy, String detail) {
         // the detail may name the target: for the log, never for the page
         LOG.info(
-                "session silent session={} busy={} request={} detail={}",
+                "session not responding session={} busy={} request={} detail={}",
                 place.id(),
                 busy,
                 request.head().id(),
                 detail);
-        if (!busy) return dead(request, place, "It broke off.");
+        if (!busy) return dead(request, place, "The connection to the app failed.");
         return say(
                         request,
                         place,
                         504,
                         "busy",
                         "The session is busy",
-                        "It is there, but computes and doesn't answer just now. Wait a little and try again; nothing is lost.")
+                        "The session is running but is too busy to respond. Your" + " work is not lost. Wait a moment and try again.")
                 .with("Retry-After", "5");
     }
 
@@ -170,8 +170,8 @@ final class SessionUnavailablePages {
                         place,
                         502,
                         "dead",
-                        "The session doesn't answer",
-                        how + " Try again; if this stays, stop it and start it anew.")
+                        "The session is not responding",
+                        how + " Try again. If the problem continues, stop the session and start it again.")
                 .with("Retry-After", "2");
     }
 

@@ -43,7 +43,7 @@ final class SharingBarPages {
                 case "/share" -> share(request, session, user);
                 case "/answer" -> {
                     Reply reply = read(request, Reply.class);
-                    if (reply.user == null) throw new IllegalArgumentException("user: is missing");
+                    if (reply.user == null) throw new IllegalArgumentException("user: is required");
                     yield change(request, session, user, new SharingChange.Answer(new UserId(reply.user), reply.yes));
                 }
                 default -> change(request, session, user, end(read(request, Unshare.class)));

@@ -74,11 +74,8 @@ final class SignInPages {
                 request,
                 500,
                 "proxy",
-                "The proxy in front of this portal must be set up otherwise",
-                "It says who you are at /sign-in, and not at " + next.split("\\?", 2)[0]
-                        + ". Tell an administrator: it has to sign people in at all addresses of this host and send "
-                        + header + " with each request. In nginx, its lines auth_… and proxy_set_header " + header
-                        + " belong to location /.",
+                "The proxy in front of this portal is misconfigured",
+                "The proxy sends your identity for /sign-in but not for " + next.split("\\?", 2)[0] + ". Contact an administrator: the proxy must" + " authenticate users on every path of this host and send " + header + " with each request. In nginx, put the auth_… and proxy_set_header " + header + " lines in location /.",
                 next,
                 "Try again",
                 "/web");
@@ -98,10 +95,10 @@ final class SignInPages {
     Answer signIn(Request request) throws IOException, InterruptedException {
         Optional<String> foreign = Csrf.foreign(request.head());
         if (foreign.isPresent())
-            return means.refusal(request, 403, "refused", "Not signed in", "Sign in on our own page: " + foreign.get());
+            return means.refusal(request, 403, "refused", "Sign-in failed", "Use this portal's own sign-in page: " + foreign.get());
         Optional<FormFields> form = FormFields.read(request);
         if (form.isEmpty())
-            return form(request, 400, "/", "", "form", "The form was damaged; try again", Optional.empty());
+            return form(request, 400, "/", "", "form", "The sign-in form was incomplete or invalid; try again", Optional.empty());
         String next = SafePath.orRoot(form.get().field("next"));
         String user = form.get().field("user");
         return switch (means.auth().signIn().attempt(user, form.get().field("password"), request.head())) {
@@ -117,12 +114,12 @@ final class SignInPages {
                         next,
                         user,
                         "wrong",
-                        "Name or password is wrong",
+                        "Incorrect user name or password",
                         Optional.empty());
             case Outcome.Wait(var left) ->
-                form(request, 429, next, user, "wait", "Too many attempts; wait a little", Optional.of(left));
+                form(request, 429, next, user, "wait", "Too many sign-in attempts; try again later", Optional.of(left));
             case Outcome.Busy(var left) ->
-                form(request, 503, next, user, "busy", "Many are signing in just now; try again", Optional.of(left));
+                form(request, 503, next, user, "busy", "Too many users are signing in right now; try again", Optional.of(left));
             case Outcome.Barred(var bar) ->
                 form(request, 403, next, user, bar.word(), bar.sentence(), Optional.empty());
             case Outcome.Refused(var word, var why) -> form(request, 403, next, user, word, why, Optional.empty());
@@ -133,7 +130,7 @@ final class SignInPages {
                         next,
                         user,
                         "silent",
-                        "The directory that knows the accounts doesn't answer; try again",
+                        "The user directory is not responding; try again",
                         Optional.of(SILENCE));
         };
     }
@@ -161,7 +158,7 @@ final class SignInPages {
             if (objection.isPresent())
                 return script
                         ? Problems.named(request.head(), 403, "not-meant", objection.get())
-                        : means.refusal(request, 403, "refused", "Still signed in", objection.get());
+                        : means.refusal(request, 403, "refused", "Sign-out failed", objection.get());
             means.auth().signOut(request.head());
             if (request.principal().map(Principal::user).orElse(null) instanceof UserId user)
                 means.sharing().leaveAll(user, means.views().current(), request.head());
@@ -170,7 +167,7 @@ final class SignInPages {
                             .note(Entry.of(What.SIGN_OUT, who.user(), Entry.OK).asked(request.head())));
             request.principal()
                     .ifPresent(who -> LOG.info(
-                            "signed out user={} request={}",
+                            "user signed out user={} request={}",
                             who.user(),
                             request.head().id()));
         }

@@ -75,7 +75,7 @@ final class StartPages {
         }
         if (!Navigation.wantsPage(request.head()))
             return Problems.named(
-                    request.head(), 403, "not-meant", "only a person can start this, by a click or an address");
+                    request.head(), 403, "not-meant", "this URL only starts a session when a user opens it in a browser");
         return ask || request.proof() != Proof.COOKIE
                 ? consent(request, who, wanted.get())
                 : wanted.get().begin().answer(request);
@@ -89,7 +89,7 @@ final class StartPages {
                         request,
                         FormFields.read(request).map(it -> it.field("csrf")).orElse(""));
         if (objection.isPresent())
-            return means.refusal(request, 403, "refused", "Nothing was started", objection.get());
+            return means.refusal(request, 403, "refused", "The session was not started", objection.get());
         Optional<Wanted> wanted = wanted(request, who);
         return wanted.isPresent() ? wanted.get().begin().answer(request) : means.absent(request);
     }
@@ -188,8 +188,8 @@ final class StartPages {
                     request,
                     400,
                     "no-such-choice",
-                    "It can't be started like that",
-                    "The link asks for what isn't offered to you: " + unknown.getMessage() + ".");
+                    "The app cannot be started with these options",
+                    "The link requests an option that is not available to you: " + unknown.getMessage() + ".");
         }
         return begin(request, entry, key, selection);
     }
@@ -198,7 +198,7 @@ final class StartPages {
             throws InterruptedException {
         Optional<String> obstacle = entry.obstacle();
         if (obstacle.isPresent())
-            return means.notNow(request, "impossible", "It can't be started", obstacle.get(), Duration.ofMinutes(1));
+            return means.notNow(request, "impossible", "This app cannot be started", obstacle.get(), Duration.ofMinutes(1));
         Optional<RequestId> ticket = DeepLink.ticket(request);
         RequestId once = ticket.orElseGet(() -> QueueTickets.of(request.head().id()));
         View view = means.views().current();
@@ -219,7 +219,7 @@ final class StartPages {
             case Begun.Granted(var session) -> lead(request, means.answering(session));
             case Begun.Existing(var session) -> lead(request, session);
             case Begun.Full(var shortage, var retryAfter) ->
-                means.notNow(request, "full", "There is no room just now", shortage, retryAfter);
+                means.notNow(request, "full", "All servers are full right now", shortage, retryAfter);
             // under an address that keeps the place when the page is loaded again
             case Begun.Waiting waiting
             when ticket.isEmpty() -> PageWriter.redirect(303, placeKept(request, key, once, on));
@@ -230,11 +230,11 @@ final class StartPages {
                 means.notNow(
                         request,
                         "draining",
-                        "Nothing new is started here",
-                        "This machine is being emptied; ask its administrator, or try again later.",
+                        "New sessions cannot be started right now",
+                        "This server is not accepting new sessions; try again later, or contact an administrator.",
                         Duration.ofMinutes(1));
             case Begun.Impossible(var why) ->
-                means.notNow(request, "impossible", "It can't be started", why, Duration.ofMinutes(1));
+                means.notNow(request, "impossible", "This app cannot be started", why, Duration.ofMinutes(1));
         };
     }
 
@@ -342,7 +342,7 @@ final class StartPages {
                 means.title(),
                 409,
                 "limited",
-                "You have all you may have",
+                "You have reached your limit",
                 quotaExceeded.sentence(),
                 "/",
                 "Back to your sessions",

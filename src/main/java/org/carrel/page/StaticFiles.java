@@ -71,7 +71,7 @@ final class StaticFiles {
                 if (type.isPresent()) files.put(name, file(content, ending, type.get()));
             }
         } catch (IOException unreadable) {
-            throw new UncheckedIOException("the program's own web files can't be read", unreadable);
+            throw new UncheckedIOException("could not read Carrel's built-in web files", unreadable);
         }
         return new StaticFiles(files, templates);
     }
@@ -96,7 +96,7 @@ final class StaticFiles {
             for (var word : Json.readTree(file.plain()).properties())
                 words.put(word.getKey(), word.getValue().asText());
         } catch (IOException broken) {
-            throw new UncheckedIOException("the program's own words can't be read: " + name, broken);
+            throw new UncheckedIOException("could not read Carrel's built-in message file: " + name, broken);
         }
         return words;
     }
@@ -159,13 +159,13 @@ final class StaticFiles {
     private static Map<String, byte[]> contents() throws IOException {
         URL root = StaticFiles.class.getClassLoader().getResource(ROOT);
         if (root == null)
-            throw new IOException("this program came without its pages: no " + ROOT + " on its class path");
+            throw new IOException("this build of Carrel has no web files: " + ROOT + " is not on the class path");
         try {
             return root.openConnection() instanceof JarURLConnection jar
                     ? contents(jar.getJarFile())
                     : contents(Path.of(root.toURI()));
         } catch (URISyntaxException impossible) {
-            throw new IOException("not a place for files: " + root, impossible);
+            throw new IOException("invalid location of the web files: " + root, impossible);
         }
     }
 

@@ -187,9 +187,9 @@ public final class Api implements Handler {
         routes.addAll(new UserResources(parts.users(), invitationAddress, parts.audit()).routes());
         routes.addAll(new RosterResources(parts.users(), invitationAddress, parts.audit()).routes());
         OpenApi document = new OpenApi(parts.version(), this::routes);
-        routes.add(Route.get(ApiWords.OPENAPI, "openapi", "This description")
+        routes.add(Route.get(ApiWords.OPENAPI, "openapi", "Get this OpenAPI document")
                 .to(Access.ANYONE)
-                .answers(200, new Route.Shape.AnyObject(), "OpenAPI 3.1")
+                .answers(200, new Route.Shape.AnyObject(), "the API description in OpenAPI 3.1 format")
                 .by(_ -> document.answer()));
         router = new Router(routes);
     }
@@ -205,12 +205,12 @@ public final class Api implements Handler {
                 case Found.Match(var route, var names) -> call(route, names, request);
                 case Found.OtherMethods(var allow) -> otherMethod(request, allow);
                 case Found.NoPath() ->
-                    Problems.of(request.head(), 404, "no such resource; " + ApiWords.OPENAPI + " lists them");
+                    Problems.of(request.head(), 404, "resource not found; see " + ApiWords.OPENAPI + " for the available resources");
             };
         } catch (Refusal refusal) {
             return refusal.answer();
         } catch (UncheckedIOException unwritten) {
-            log.warn("request={} not carried out", request.head().id(), unwritten);
+            log.warn("could not complete request request={}", request.head().id(), unwritten);
             return Problems.of(request.head(), 503, String.valueOf(unwritten.getMessage()));
         }
     }
@@ -248,23 +248,23 @@ public final class Api implements Handler {
         if (access == Access.PUBLISH) return freshProof.orPublishToken(call);
         boolean forAdministrators = access == Access.ADMIN_PASSWORD;
         Principal who = freshProof.of(call, forAdministrators);
-        if (forAdministrators && !who.isAdmin()) throw call.refuse(403, "only administrators may do that");
+        if (forAdministrators && !who.isAdmin()) throw call.refuse(403, "permission denied: only administrators can perform this action");
         return who;
     }
 
     private static void need(Request request, Scope scope) {
         Principal who = request.principal()
                 .orElseThrow(() -> new Refusal(
-                        Problems.of(request.head(), 401, "sign in, or send a token: Authorization: Bearer …")
+                        Problems.of(request.head(), 401, "authentication required; sign in, or send a token in the header Authorization: Bearer …")
                                 .with("WWW-Authenticate", "Bearer realm=\"carrel\"")));
         if (!who.may(scope) && !who.isAdmin())
-            throw new Refusal(Problems.of(request.head(), 403, "this needs the scope \"" + scope.word() + "\""));
+            throw new Refusal(Problems.of(request.head(), 403, "permission denied: this needs the scope \"" + scope.word() + "\""));
     }
 
     private static void checkAccept(Route route, ApiCall call) {
         String type = route.produces();
         if (type.isEmpty() || AcceptHeader.takes(call.head().headers("Accept"), type)) return;
-        throw call.refuse(406, "this resource is " + type + " and nothing else");
+        throw call.refuse(406, "this resource is only available as " + type + "; change the Accept header");
     }
 
     /// A misspelt filter must not show everything.
@@ -273,14 +273,14 @@ public final class Api implements Handler {
             List<String> known =
                     route.parameters().stream().map(Route.Parameter::name).toList();
             if (known.contains(given)) continue;
-            String those = known.isEmpty() ? "there are none" : "known: " + String.join(", ", known);
+            String those = known.isEmpty() ? "this resource takes no parameters" : "valid parameters: " + String.join(", ", known);
             throw call.refuse(400, "unknown parameter \"" + shown(given) + "\"; " + those);
         }
     }
 
     private static Answer otherMethod(Request request, String allow) {
         if (request.head().method().equals("OPTIONS")) return Answer.empty(204).with("Allow", allow);
-        return Problems.of(request.head(), 405, "this resource knows " + allow).with("Allow", allow);
+        return Problems.of(request.head(), 405, "method not allowed; this resource supports " + allow).with("Allow", allow);
     }
 
     static String shown(String text) {

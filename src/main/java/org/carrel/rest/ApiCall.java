@@ -31,7 +31,7 @@ record ApiCall(Request request, Optional<Principal> who, Map<String, String> nam
 
     String name(String key) {
         String value = names.get(key);
-        if (value == null) throw new IllegalArgumentException("the path has no {" + key + "}");
+        if (value == null) throw new IllegalArgumentException("the route has no path parameter {" + key + "}");
         return value;
     }
 
@@ -74,7 +74,7 @@ record ApiCall(Request request, Optional<Principal> who, Map<String, String> nam
         try {
             return parameter(name).map(LocalDate::parse).filter(day -> day.getYear() > 1999 && day.getYear() < 3000);
         } catch (DateTimeParseException wrong) {
-            throw refuse(400, name + ": must be a day such as 2026-12-01");
+            throw refuse(400, name + ": must be a date such as 2026-12-01");
         }
     }
 
@@ -82,8 +82,8 @@ record ApiCall(Request request, Optional<Principal> who, Map<String, String> nam
     <T> T body(Class<T> type) throws IOException {
         byte[] bytes = request.body().readNBytes(Json.MAX_REQUEST_BYTES + 1);
         if (bytes.length > Json.MAX_REQUEST_BYTES)
-            throw refuse(413, "the body is longer than " + Json.MAX_REQUEST_BYTES + " bytes");
-        if (bytes.length > 0 && !isJson()) throw refuse(415, "the body must be sent as application/json");
+            throw refuse(413, "the request body is larger than the limit of " + Json.MAX_REQUEST_BYTES + " bytes");
+        if (bytes.length > 0 && !isJson()) throw refuse(415, "the request body must be sent as application/json");
         try {
             return Json.read(bytes.length == 0 ? new byte[] {'{', '}'} : bytes, type);
         } catch (Json.BadJson bad) {
@@ -94,7 +94,7 @@ record ApiCall(Request request, Optional<Principal> who, Map<String, String> nam
     /// A body that is a file, whatever type the client calls it.
     byte[] file(int mostBytes) throws IOException {
         byte[] bytes = request.body().readNBytes(mostBytes + 1);
-        if (bytes.length > mostBytes) throw refuse(413, "the file is longer than " + mostBytes + " bytes");
+        if (bytes.length > mostBytes) throw refuse(413, "the uploaded file is larger than the limit of " + mostBytes + " bytes");
         return bytes;
     }
 

@@ -42,24 +42,24 @@ final class AppResources {
 
     List<Route> routes() {
         return List.of(
-                Route.get(ApiWords.APPS, "listApps", "The apps you may start")
-                        .answers(200, new Shape.ListOf(AppInfo.class), "in the order of the catalogue")
+                Route.get(ApiWords.APPS, "listApps", "List the apps that you can start")
+                        .answers(200, new Shape.ListOf(AppInfo.class), "the apps, in catalog order")
                         .by(this::list),
-                Route.get(ApiWords.APPS + "/{id}", "getApp", "One app")
+                Route.get(ApiWords.APPS + "/{id}", "getApp", "Get an app")
                         .answers(200, new Shape.Record(AppInfo.class), "the app")
-                        .fails(404, "no such app, or not for you")
+                        .fails(404, "the app does not exist, or you do not have access to it")
                         .by(this::one),
                 Route.get(
                                 ApiWords.APPS + "/{id}/choices",
                                 "getChoices",
-                                "What there is to choose of an app, and how soon a session would begin with each")
-                        .parameter("chosen", Type.TEXT, "of the other choices, such as size=large,r=4.5")
-                        .answers(200, new Shape.ListOf(ChoiceInfo.class), "in the order of the settings")
-                        .fails(404, "no such app, or not for you")
+                                "List an app's start options and how soon a session would start with each option")
+                        .parameter("chosen", Type.TEXT, "the options already selected for the app's other choices, such as size=large,r=4.5")
+                        .answers(200, new Shape.ListOf(ChoiceInfo.class), "the app's choices, in the order of the settings file")
+                        .fails(404, "the app does not exist, or you do not have access to it")
                         .by(this::choices),
-                Route.get(ApiWords.APPS + "/{id}/logo", "getLogo", "The picture of an app")
-                        .answers(200, new Shape.Picture(), "SVG, PNG, JPEG or WebP")
-                        .fails(404, "no such app, or not for you, or it has none")
+                Route.get(ApiWords.APPS + "/{id}/logo", "getLogo", "Get an app's logo")
+                        .answers(200, new Shape.Picture(), "the logo as an SVG, PNG, JPEG or WebP image")
+                        .fails(404, "the app does not exist, you do not have access to it, or it has no logo")
                         .by(this::logo));
     }
 
@@ -93,12 +93,12 @@ final class AppResources {
                 .or(() ->
                         appCatalog.machine(apiCall.name("id"), apiCall.asker()).map(this::info))
                 .map(info -> ApiCall.json(200, info))
-                .orElseThrow(() -> apiCall.refuse(404, "no such app; " + ApiWords.APPS + " lists yours"));
+                .orElseThrow(() -> apiCall.refuse(404, "app not found; see " + ApiWords.APPS + " for the apps that you can start"));
     }
 
     private Answer choices(ApiCall apiCall) {
         App app = entryFor(apiCall.asker(), apiCall.name("id"), appCatalog)
-                .orElseThrow(() -> apiCall.refuse(404, "no such app; " + ApiWords.APPS + " lists yours"))
+                .orElseThrow(() -> apiCall.refuse(404, "app not found; see " + ApiWords.APPS + " for the apps that you can start"))
                 .app();
         Selection chosen = Chosen.by(apiCall, app);
         SessionKey key = new SessionKey(apiCall.asker().user(), app.id(), SessionKey.DEFAULT_NAME);
@@ -114,7 +114,7 @@ final class AppResources {
                 .or(() ->
                         appCatalog.machine(apiCall.name("id"), apiCall.asker()).map(MachineApp::id))
                 .flatMap(appCatalog::logo)
-                .orElseThrow(() -> apiCall.refuse(404, "this app has no picture"));
+                .orElseThrow(() -> apiCall.refuse(404, "this app has no logo"));
         // an SVG opened by itself is a page that could hold scripts
         return Answer.of(200, logo.type(), Files.readAllBytes(logo.file()))
                 .with("Cache-Control", "private, max-age=300")
@@ -155,7 +155,7 @@ final class AppResources {
     /// Where there is a choice, each option says so for itself.
     private Optional<String> tooLarge(App app) {
         return app.choices().offered().isEmpty() && starts.isTooLarge(app)
-                ? Optional.of("it needs more than any machine here has; ask an administrator")
+                ? Optional.of("this app needs more resources than any server has; ask an administrator")
                 : Optional.empty();
     }
 

@@ -37,14 +37,14 @@ final class AuditResources {
     }
 
     List<Route> routes() {
-        return List.of(Route.get(ApiWords.AUDIT, "audit", "The audit logs of all machines, the newest entry first")
+        return List.of(Route.get(ApiWords.AUDIT, "audit", "List the audit log entries of all nodes, newest first")
                 .to(Access.ADMIN)
-                .parameter("user", Type.TEXT, "only what this user did, or what was done to them or their sessions")
-                .parameter("what", Type.TEXT, "only these events, with commas between: " + String.join(", ", WHATS))
-                .parameter("day", Type.TEXT, "only of this day, such as 2026-12-01")
-                .parameter("before", Type.TEXT, "'older' of an answer, for the entries that follow it")
-                .parameter("most", Type.WHOLE_NUMBER, "1 to " + AuditQuery.MOST + " entries, else " + USUAL)
-                .answers(200, new Shape.Record(AuditInfo.class), "the entries")
+                .parameter("user", Type.TEXT, "return only actions performed by this user, or performed on this user or their sessions")
+                .parameter("what", Type.TEXT, "return only these event types, separated by commas: " + String.join(", ", WHATS))
+                .parameter("day", Type.TEXT, "return only entries from this date, such as 2026-12-01")
+                .parameter("before", Type.TEXT, "to get the next page, pass the 'older' value of the previous response")
+                .parameter("most", Type.WHOLE_NUMBER, "maximum number of entries, from 1 to " + AuditQuery.MOST + "; default: " + USUAL)
+                .answers(200, new Shape.Record(AuditInfo.class), "the audit log entries")
                 .by(this::list));
     }
 
@@ -70,7 +70,7 @@ final class AuditResources {
     /// A misspelt one must not look as if nothing had happened.
     private static Set<String> whats(String text) {
         List<String> words = List.of(text.split(",", -1));
-        require(WHATS.containsAll(words), "must be some of " + String.join(", ", WHATS));
+        require(WHATS.containsAll(words), "must be one or more of " + String.join(", ", WHATS));
         return Set.copyOf(words);
     }
 

@@ -29,18 +29,18 @@ final class BackupResources {
 
     List<Route> routes() {
         return List.of(
-                Route.post(ApiWords.BACKUPS, "beginBackup", "Begin an archive of the whole cluster; on the node only")
+                Route.post(ApiWords.BACKUPS, "beginBackup", "Start a backup of the whole cluster (only through the node's local socket)")
                         .to(Access.ADMIN)
-                        .answers(201, new Shape.Record(BackupInfo.class), "it has begun; take its pieces")
-                        .fails(409, "others are being made")
+                        .answers(201, new Shape.Record(BackupInfo.class), "the backup has started; download its pieces in order")
+                        .fails(409, "other backups are already in progress")
                         .by(this::begin),
                 Route.get(
                                 ApiWords.BACKUPS + "/{id}/{piece}",
                                 "getBackupPiece",
-                                "The next piece of that archive, from 0, or the last one again; on the node only")
+                                "Download the next piece of a backup, or retry the" + " previous piece (only through the node's local socket)")
                         .to(Access.ADMIN)
-                        .answers(200, new Shape.Record(BackupPiece.class), "the piece")
-                        .fails(409, "it can't be made, or was given up")
+                        .answers(200, new Shape.Record(BackupPiece.class), "the requested piece of the backup; pieces are numbered from 0")
+                        .fails(409, "the backup failed or was canceled")
                         .by(this::piece));
     }
 
@@ -57,7 +57,7 @@ final class BackupResources {
 
     private Answer piece(ApiCall apiCall) throws InterruptedException {
         mustBeLocal(apiCall);
-        if (!apiCall.name("piece").matches("\\d{1,9}")) throw apiCall.refuse(404, "pieces have numbers, from 0");
+        if (!apiCall.name("piece").matches("\\d{1,9}")) throw apiCall.refuse(404, "invalid backup piece number; pieces are numbered from 0");
         try {
             BackupDesk.Piece piece = backups.piece(apiCall.name("id"), Long.parseLong(apiCall.name("piece")));
             return ApiCall.json(200, new BackupPiece(piece.bytes(), piece.last(), piece.missing()));
@@ -69,6 +69,6 @@ final class BackupResources {
     private static void mustBeLocal(ApiCall apiCall) {
         if (apiCall.request().proof() != Proof.LOCAL)
             throw apiCall.refuse(
-                    403, "only root, or the user Carrel runs as, on the machine itself: carrel backup there");
+                    403, "backups can only be created on the node itself; run carrel backup" + " on the node as root or as the user that Carrel runs as");
     }
 }

@@ -42,16 +42,16 @@ final class ConnectionResources {
                 Route.get(
                                 ApiWords.CONNECTIONS,
                                 "listConnections",
-                                "Connections of clients to Rserve, and the R of each")
+                                "List Rserve client connections and the R process that serves each connection")
                         .to(Access.ADMIN)
-                        .parameter("app", Type.TEXT, "of this app only")
-                        .answers(200, new Shape.Record(ConnectionsInfo.class), "by app, the eldest first")
+                        .parameter("app", Type.TEXT, "return only connections to this app")
+                        .answers(200, new Shape.Record(ConnectionsInfo.class), "the connections, grouped by app, oldest first")
                         .by(this::list),
-                Route.delete(ApiWords.CONNECTIONS + "/{id}", "endConnection", "End the process of a connection")
+                Route.delete(ApiWords.CONNECTIONS + "/{id}", "endConnection", "Stop the R process that serves a connection")
                         .to(Access.ADMIN)
-                        .answers(200, new Shape.Record(ConnectionInfo.class), "as it was before")
-                        .fails(404, "there is no such connection")
-                        .fails(503, "its machine doesn't answer")
+                        .answers(200, new Shape.Record(ConnectionInfo.class), "the connection as it was before its process was stopped")
+                        .fails(404, "the connection does not exist")
+                        .fails(503, "the node that serves the connection is not responding")
                         .by(this::end));
     }
 
@@ -83,13 +83,12 @@ final class ConnectionResources {
                         .findFirst()
                         .orElseThrow(() -> apiCall.refuse(
                                 404,
-                                "no process serves a connection by this name; " + ApiWords.CONNECTIONS
-                                        + " lists them"));
+                                "connection not found; see " + ApiWords.CONNECTIONS + " for the open connections"));
         try {
             boolean found = nodes.at(new NodeName(parts.group(1))).endConnection(Long.parseLong(parts.group(2)));
-            if (!found) throw apiCall.refuse(404, "it has come to its end by itself");
+            if (!found) throw apiCall.refuse(404, "the connection has already closed");
         } catch (IOException silent) {
-            throw apiCall.refuse(503, "its machine could not end it: " + silent.getMessage());
+            throw apiCall.refuse(503, "could not close the connection on its node: " + silent.getMessage());
         }
         audit.note(Entry.of(What.CONNECTION_END, apiCall.asker().user(), Entry.OK)
                 .with("connection", id)

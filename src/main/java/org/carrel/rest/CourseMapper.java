@@ -131,7 +131,7 @@ record CourseMapper(Courses courses, Views views, UsageReports usage, SessionMap
                                             / line.sums().time().toSeconds())
                                     << 20));
         } catch (IOException untold) {
-            log.warn("what apps have used isn't known cause=\"{}\"", untold.getMessage());
+            log.warn("could not read the memory usage history of apps cause=\"{}\"", untold.getMessage());
             return Map.of();
         }
     }

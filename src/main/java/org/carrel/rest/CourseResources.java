@@ -28,8 +28,8 @@ import org.carrel.rest.Route.Shape;
 /// Courses, for administrators and for whoever manages all their apps. For others they don't exist.
 final class CourseResources {
     private static final String ONE = ApiWords.COURSES + "/{id}";
-    private static final String NONE = "no such course, or not one of your apps";
-    private static final String FIXED = "it stands in the settings, or this machine serves no users";
+    private static final String NONE = "the course does not exist, or you do not manage its apps";
+    private static final String FIXED = "the course is defined in the settings file, or this node does not have the gateway role";
 
     private final Courses courses;
     private final History history;
@@ -45,35 +45,35 @@ final class CourseResources {
 
     List<Route> routes() {
         return List.of(
-                Route.get(ApiWords.COURSES, "listCourses", "Your courses, and whether the machines will hold them")
-                        .answers(200, new Shape.ListOf(CourseInfo.class), "the next one first")
+                Route.get(ApiWords.COURSES, "listCourses", "List your courses and whether the cluster has enough capacity for them")
+                        .answers(200, new Shape.ListOf(CourseInfo.class), "the courses, sorted by their next meeting")
                         .by(call -> ApiCall.json(
                                 200, new Items<>(mapper.infos(managed(call).toList())))),
                 Route.get(
                                 ApiWords.COURSE_OPTIONS,
                                 "courseOptions",
-                                "The apps and groups that you can plan a course with")
-                        .answers(200, new Shape.Record(CourseOptions.class), "none for who manages no app")
+                                "List the apps and groups that you can use in a course")
+                        .answers(200, new Shape.Record(CourseOptions.class), "the apps and groups; empty if you do not manage any app")
                         .by(call -> ApiCall.json(200, mapper.options(call.asker()))),
-                Route.post(ApiWords.COURSES, "planCourse", "Plan a course")
+                Route.post(ApiWords.COURSES, "planCourse", "Schedule a course")
                         .takes(CourseRequest.class)
-                        .answers(201, new Shape.Record(CourseInfo.class), "all machines know it within seconds")
-                        .fails(409, "this machine serves no users")
+                        .answers(201, new Shape.Record(CourseInfo.class), "the course was created and reaches all nodes within seconds")
+                        .fails(409, "this node does not have the gateway role")
                         .by(call -> save(call, 201, UUID.randomUUID().toString())),
-                Route.post(ONE, "changeCourse", "Replace the plan of a course")
+                Route.post(ONE, "changeCourse", "Replace the schedule of a course")
                         .takes(CourseRequest.class)
-                        .answers(200, new Shape.Record(CourseInfo.class), "as it is now")
+                        .answers(200, new Shape.Record(CourseInfo.class), "the updated course")
                         .fails(404, NONE)
                         .fails(409, FIXED)
                         .by(call -> save(call, 200, named(call).id())),
-                Route.delete(ONE, "deleteCourse", "Delete a course; its people's sessions go on")
-                        .answers(204, new Shape.Nothing(), "it is gone")
+                Route.delete(ONE, "deleteCourse", "Delete a course; the sessions of its participants keep running")
+                        .answers(204, new Shape.Nothing(), "the course was deleted")
                         .fails(404, NONE)
                         .fails(409, FIXED)
                         .by(this::delete),
-                Route.get(ONE + "/attendance", "attendance", "Who came to a meeting of the last month, and what broke")
-                        .parameter("week", Type.WHOLE_NUMBER, "which of its meetings, from 1; else the first")
-                        .answers(200, new Shape.Record(AttendanceInfo.class), "its people and their sessions")
+                Route.get(ONE + "/attendance", "attendance", "Get the attendance and the failed sessions of a course meeting in the last month")
+                        .parameter("week", Type.WHOLE_NUMBER, "the number of the course meeting, starting at 1; default: 1")
+                        .answers(200, new Shape.Record(AttendanceInfo.class), "the participants of the meeting and their sessions")
                         .fails(404, NONE)
                         .by(this::attendance));
     }
@@ -85,7 +85,7 @@ final class CourseResources {
             List<AppId> own = courses.appsOf(call.asker()).stream().map(App::id).toList();
             for (AppId app : course.apps())
                 if (!own.contains(app))
-                    throw call.refuse(403, "you manage no app " + app + "; an administrator names you in its managers");
+                    throw call.refuse(403, "you are not a manager of the app " + app + "; ask an administrator to add you to the app's managers setting");
             courses.book().put(changeable(call, course));
         } catch (IllegalArgumentException senseless) {
             throw call.refuse(400, String.valueOf(senseless.getMessage()));
@@ -116,14 +116,14 @@ final class CourseResources {
         return managed(call)
                 .filter(it -> it.id().equals(call.name("id")))
                 .findFirst()
-                .orElseThrow(() -> call.refuse(404, "no such course; " + ApiWords.COURSES + " lists yours"));
+                .orElseThrow(() -> call.refuse(404, "course not found; see " + ApiWords.COURSES + " for your courses"));
     }
 
     private Course changeable(ApiCall call, Course course) {
         if (Courses.isOfSettings(course))
-            throw call.refuse(409, "this course stands in warm.calendar of its app; change it there");
+            throw call.refuse(409, "this course is defined in the app's warm.calendar" + " setting; change the course in that setting");
         if (!courses.isHeard().getAsBoolean())
-            throw call.refuse(409, "this machine serves no users; plan it on one that does");
+            throw call.refuse(409, "this node does not have the gateway role; schedule the course on a gateway node");
         return course;
     }
 

@@ -45,18 +45,18 @@ final class EventResources {
 
     List<Route> routes() {
         return List.of(
-                Route.get(SessionResources.ONE + "/events", "followSession", "One session until it has ended")
-                        .answers(200, new Shape.Stream(), "events named session and progress")
-                        .fails(404, "no such session, or not yours")
-                        .fails(429, "too many open streams")
+                Route.get(SessionResources.ONE + "/events", "followSession", "Stream the events of a session until the session ends")
+                        .answers(200, new Shape.Stream(), "a stream of 'session' and 'progress' events")
+                        .fails(404, "the session does not exist or belongs to another user")
+                        .fails(429, "too many event streams are open")
                         .by(this::ofOne),
-                Route.get(ApiWords.EVENTS, "followAll", "Your sessions and the nodes")
+                Route.get(ApiWords.EVENTS, "followAll", "Stream changes to your sessions and to the nodes")
                         .answers(
                                 200,
                                 new Shape.Stream(),
-                                "events named session, gone, node and notices; everything first")
-                        .parameter("all", Route.Parameter.Type.YES_OR_NO, "everybody's sessions, for administrators")
-                        .fails(429, "too many open streams")
+                                "a stream of 'session', 'gone', 'node' and" + " 'notices' events, starting with the current state")
+                        .parameter("all", Route.Parameter.Type.YES_OR_NO, "include the sessions of all users (administrators only)")
+                        .fails(429, "too many event streams are open")
                         .by(this::ofAll));
     }
 

@@ -33,7 +33,7 @@ final class FreshProof {
         if (credentials.isPresent())
             return check(apiCall, credentials.get()[0], credentials.get()[1]);
         Optional<String> confirmed = apiCall.head().header(ApiWords.CONFIRMATION_HEADER);
-        if (proof != Proof.COOKIE || confirmed.isEmpty()) throw needPassword(apiCall, "send name and password (Basic)");
+        if (proof != Proof.COOKIE || confirmed.isEmpty()) throw needPassword(apiCall, "this request requires your user name and password;" + " send them with HTTP Basic authentication");
         Optional<String> objection = csrf.objection(apiCall.request());
         if (objection.isPresent()) throw new Refusal(Problems.named(apiCall.head(), 403, "not-meant", objection.get()));
         if (!confirmations.holds(apiCall.request(), confirmed.get()))
@@ -41,7 +41,7 @@ final class FreshProof {
                     apiCall.head(),
                     403,
                     "confirm",
-                    "Say again who you are: " + ApiWords.CONFIRMATION + " takes a password"));
+                    "re-authentication required; confirm your password at " + ApiWords.CONFIRMATION + " and try again"));
         return apiCall.asker();
     }
 
@@ -49,15 +49,15 @@ final class FreshProof {
     Principal orPublishToken(ApiCall apiCall) throws InterruptedException {
         if (apiCall.request().proof() != Proof.TOKEN) return of(apiCall, true);
         if (apiCall.asker().may(Scope.PUBLISH)) return apiCall.asker();
-        throw apiCall.refuse(403, "this needs the scope \"publish\"");
+        throw apiCall.refuse(403, "permission denied: this needs the scope \"publish\"");
     }
 
     Principal check(ApiCall apiCall, String user, String password) throws InterruptedException {
         return switch (passwords.check(user, password, apiCall.head())) {
             case Checked.Right(var principal) -> principal;
-            case Checked.Wrong() -> throw needPassword(apiCall, "name or password is wrong");
+            case Checked.Wrong() -> throw needPassword(apiCall, "incorrect user name or password");
             case Checked.Later(var wait) ->
-                throw new Refusal(Problems.retry(apiCall.head(), 429, "throttled", "too many attempts; wait", wait));
+                throw new Refusal(Problems.retry(apiCall.head(), 429, "throttled", "too many password attempts; try again later", wait));
             case Checked.Refused(var why) -> throw new Refusal(Problems.of(apiCall.head(), 403, why));
         };
     }

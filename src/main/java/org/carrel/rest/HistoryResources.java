@@ -38,12 +38,12 @@ final class HistoryResources {
 
     List<Route> routes() {
         return List.of(Route.get(
-                        ApiWords.HISTORY, "history", "Sessions that ended in the last month, the newest end first")
-                .parameter("user", Type.TEXT, "only this user's; others' for administrators")
-                .parameter("app", Type.TEXT, "only of this app")
-                .parameter("day", Type.TEXT, "only what ended on this day, such as 2026-12-01")
-                .parameter("all", Type.YES_OR_NO, "everybody's, for administrators, and with 'app' for who manages it")
-                .parameter("most", Type.WHOLE_NUMBER, "1 to " + HistoryQuery.MOST + " sessions, else " + USUAL)
+                        ApiWords.HISTORY, "history", "List sessions that ended in the last month, most recently ended first")
+                .parameter("user", Type.TEXT, "return only this user's sessions; only administrators can specify another user")
+                .parameter("app", Type.TEXT, "return only sessions of this app")
+                .parameter("day", Type.TEXT, "return only sessions that ended on this date, such as 2026-12-01")
+                .parameter("all", Type.YES_OR_NO, "include the sessions of all users; allowed for" + " administrators, and for an app's managers if 'app' is set")
+                .parameter("most", Type.WHOLE_NUMBER, "maximum number of sessions, from 1 to " + HistoryQuery.MOST + "; default: " + USUAL)
                 .answers(200, new Shape.Record(HistoryInfo.class), "the sessions")
                 .by(this::list));
     }
@@ -75,7 +75,7 @@ final class HistoryResources {
                 apiCall.asker().isAdmin() || AppResources.isManaged(apiCall, apiCall.parameter("app"), catalogue);
         if (!isTheirs) {
             if (wanted.filter(user -> !user.equals(asker)).isPresent())
-                throw apiCall.refuse(403, "user: only administrators see others' sessions");
+                throw apiCall.refuse(403, "user: only administrators can view the sessions of other users");
             return Optional.of(asker);
         }
         return wanted.isPresent() || apiCall.flag("all") ? wanted : Optional.of(asker);

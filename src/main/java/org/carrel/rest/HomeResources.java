@@ -64,26 +64,26 @@ final class HomeResources {
     List<Route> routes() {
         Shape one = new Shape.Record(HomeInfo.class);
         return List.of(
-                Route.get(ApiWords.HOMES, "listHomes", "On which node each user's files are")
+                Route.get(ApiWords.HOMES, "listHomes", "List the node that stores each user's home directory")
                         .to(Access.ADMIN)
-                        .answers(200, new Shape.ListOf(HomeInfo.class), "the homes, by user")
+                        .answers(200, new Shape.ListOf(HomeInfo.class), "the home directories, sorted by user")
                         .by(this::list),
-                Route.get(ONE, "getHome", "Where one user's files are: your own, or an administrator's question")
-                        .answers(200, one, "the home")
-                        .fails(404, "no such user, or another one's, and you are no administrator")
+                Route.get(ONE, "getHome", "Get the location of your home directory, or of any user's if you are an administrator")
+                        .answers(200, one, "the location of the home directory")
+                        .fails(404, "the user does not exist, or you asked about another user and are not an administrator")
                         .by(this::one),
-                Route.post(ONE + "/restore", "restoreHome", "Go on with the newest copy of a user's files")
-                        .answers(200, one, "the home, on the machine that had the copy")
-                        .fails(404, "no such user, or another one's, and you are no administrator")
-                        .fails(409, "there is no copy, or the machine with the files answers")
+                Route.post(ONE + "/restore", "restoreHome", "Restore a user's home directory from its newest replica")
+                        .answers(200, one, "the restored home directory, now on the node that stored the replica")
+                        .fails(404, "the user does not exist, or you asked about another user and are not an administrator")
+                        .fails(409, "the home directory has no replica, or its current node is still reachable")
                         .by(this::restore),
-                Route.post(ONE + "/move", "moveHome", "Copy a user's files to another node, and make it their home")
+                Route.post(ONE + "/move", "moveHome", "Move a user's home directory to another node")
                         .to(Access.ADMIN)
                         .takes(HomeMoveRequest.class)
-                        .answers(202, one, "it has begun; ask for the home to see how far it is")
-                        .fails(404, "no such node, or no such user")
-                        .fails(409, "they can't be moved now")
-                        .fails(503, "that machine doesn't answer")
+                        .answers(202, one, "the move has started; get the home directory to check the progress")
+                        .fails(404, "the node or the user does not exist")
+                        .fails(409, "the home directory cannot be moved right now")
+                        .fails(503, "the destination node is not responding")
                         .by(this::move));
     }
 
@@ -110,7 +110,7 @@ final class HomeResources {
     private Owner ownOrAsAdmin(ApiCall apiCall) throws IOException, InterruptedException {
         Owner user = user(apiCall);
         if (!apiCall.asker().user().equals(user) && !apiCall.asker().isAdmin())
-            throw apiCall.refuse(404, "no such home; " + ApiWords.ME + " says who you are");
+            throw apiCall.refuse(404, "home directory not found; see " + ApiWords.ME + " for your user name");
         mustBeKnown(apiCall, user);
         return user;
     }
@@ -208,7 +208,7 @@ final class HomeResources {
     }
 
     private Answer move(ApiCall apiCall) throws IOException, InterruptedException {
-        if (own.isEmpty()) throw apiCall.refuse(409, "all machines share the homes: nothing has to be moved");
+        if (own.isEmpty()) throw apiCall.refuse(409, "home directories are shared by all nodes and do not need to be moved");
         Owner user = user(apiCall);
         mustBeKnown(apiCall, user);
         HomeMoveRequest wanted = apiCall.body(HomeMoveRequest.class);
@@ -218,7 +218,7 @@ final class HomeResources {
         try {
             answer = nodes.at(to).homes().fetch(user, files);
         } catch (IOException silent) {
-            throw apiCall.refuse(503, to + " doesn't answer; try again when it is up (" + silent.getMessage() + ")");
+            throw apiCall.refuse(503, to + " is not responding; try again when the node is back up (" + silent.getMessage() + ")");
         }
         audit.note(Entry.of(
                         What.HOME_MOVE,
@@ -240,7 +240,7 @@ final class HomeResources {
 
     private NodeName node(ApiCall apiCall, HomeMoveRequest wanted) {
         String to = wanted.to();
-        if (to == null) throw apiCall.refuse(400, "to: the name of a node is missing");
+        if (to == null) throw apiCall.refuse(400, "to: the name of the destination node is required");
         View view = views.current();
         return UnknownNames.node(view, to).orElseThrow(() -> apiCall.refuse(404, UnknownNames.noNode(view)));
     }
@@ -249,7 +249,7 @@ final class HomeResources {
         try {
             return Owner.parse(apiCall.name("user"));
         } catch (IllegalArgumentException unfit) {
-            throw apiCall.refuse(404, "that is no user's name");
+            throw apiCall.refuse(404, "invalid user name");
         }
     }
 

@@ -42,7 +42,7 @@ final class InvitationLetters {
             post.send(letter.address(), letter.user(), letter.link());
             return true;
         } catch (IOException refused) {
-            LOG.warn("an invitation wasn't sent user={}", letter.user(), refused);
+            LOG.warn("could not send invitation email user={}", letter.user(), refused);
             return false;
         }
     }

@@ -38,19 +38,19 @@ final class InvitationResources {
         return List.of(Route.post(
                         ApiWords.INVITATIONS,
                         "invite",
-                        "A token by which one machine joins the cluster; on the node only")
+                        "Create a token that lets one node join the cluster (only through the node's local socket)")
                 .to(Access.ADMIN)
                 .takes(InvitationRequest.class)
-                .answers(201, new Shape.Record(InvitationAnswer.class), "the token, shown this once")
-                .fails(409, "this node can't make nodes")
-                .fails(429, "too many tokens are alive")
+                .answers(201, new Shape.Record(InvitationAnswer.class), "the token, which is shown only once")
+                .fails(409, "this node cannot issue join tokens")
+                .fails(429, "too many join tokens are still valid")
                 .by(this::invite));
     }
 
     private Answer invite(ApiCall apiCall) throws IOException {
         if (apiCall.request().proof() != Proof.LOCAL)
             throw apiCall.refuse(
-                    403, "only root, or the user Carrel runs as, on the machine itself: carrel invite there");
+                    403, "join tokens can only be created on the node itself; run carrel" + " invite on the node as root or as the user that Carrel runs as");
         InvitationRequest wanted = apiCall.body(InvitationRequest.class);
         long seconds = Optional.ofNullable(wanted.expiresIn()).orElse(USUAL_SECONDS);
         if (seconds < LEAST_SECONDS || seconds > MOST_SECONDS)
@@ -60,7 +60,7 @@ final class InvitationResources {
                 .sorted()
                 .toList();
         if (roles.isEmpty() || !ApiWords.ROLES.containsAll(roles))
-            throw apiCall.refuse(400, "roles: one or both of " + String.join(", ", ApiWords.ROLES));
+            throw apiCall.refuse(400, "roles: must be one or both of " + String.join(", ", ApiWords.ROLES));
         return switch (invites.invite(Duration.ofSeconds(seconds), Set.copyOf(roles))) {
             case Invited.Token token -> {
                 audit.note(Entry.of(What.NODE_INVITED, apiCall.asker().user(), Entry.OK)
@@ -71,7 +71,7 @@ final class InvitationResources {
                 yield ApiCall.json(201, new InvitationAnswer(token.text(), token.expires(), roles))
                         .with("Cache-Control", "no-store");
             }
-            case Invited.Crowded() -> throw apiCall.refuse(429, "too many tokens are alive; they end by themselves");
+            case Invited.Crowded() -> throw apiCall.refuse(429, "too many join tokens are still valid; wait until some of them expire");
             case Invited.Impossible(var why) -> throw apiCall.refuse(409, why);
         };
     }

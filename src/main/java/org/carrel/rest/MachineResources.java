@@ -42,20 +42,20 @@ final class MachineResources {
 
     List<Route> routes() {
         return List.of(
-                Route.get(ApiWords.MACHINES, "listMachines", "The rented machines that you have")
-                        .answers(200, new Shape.ListOf(MachineInfo.class), "one for each app at most")
-                        .fails(503, "who manages them doesn't answer")
+                Route.get(ApiWords.MACHINES, "listMachines", "List the cloud machines that are assigned to you")
+                        .answers(200, new Shape.ListOf(MachineInfo.class), "your machines, at most one for each app")
+                        .fails(503, "the node that manages the machine pool is not responding")
                         .by(this::list),
-                Route.get(ONE + "/events", "followMachine", "Keeps a place in line for a machine while this is read")
+                Route.get(ONE + "/events", "followMachine", "Wait in line for a cloud machine; you keep your place while this event stream is open")
                         .answers(
-                                200, new Shape.Stream(), "events named waiting, and over when there is no more to wait")
-                        .fails(404, "no such app, or not for you")
-                        .fails(429, "too many open streams")
+                                200, new Shape.Stream(), "a stream of 'waiting' events, followed by an 'over' event when the wait ends")
+                        .fails(404, "the app does not exist, or you do not have access to it")
+                        .fails(429, "too many event streams are open")
                         .by(this::follow),
-                Route.delete(ONE, "giveMachineBack", "You don't want a machine any more, whether you have one or wait")
-                        .answers(204, new Shape.Nothing(), "it is ended, and what wasn't saved there is lost")
-                        .fails(404, "no such app, or not for you")
-                        .fails(503, "who manages it doesn't answer")
+                Route.delete(ONE, "giveMachineBack", "Release your cloud machine, or stop waiting for a machine")
+                        .answers(204, new Shape.Nothing(), "the machine is terminated, and any unsaved work on it is lost")
+                        .fails(404, "the app does not exist, or you do not have access to it")
+                        .fails(503, "the node that manages the machine pool is not responding")
                         .by(this::giveBack));
     }
 
@@ -104,7 +104,7 @@ final class MachineResources {
                     ? Optional.of(new QueueFeed.Standing(new LineInfo(MachineApp.KIND, why, place, null), AGAIN))
                     : Optional.empty();
         } catch (IOException silent) {
-            String why = "who manages the machines doesn't answer just now";
+            String why = "the server that manages the cloud machines is not responding right now";
             return Optional.of(new QueueFeed.Standing(new LineInfo(MachineApp.KIND, why, null, null), AGAIN));
         } catch (IllegalArgumentException gone) {
             return Optional.empty(); // the page says it
@@ -131,10 +131,10 @@ final class MachineResources {
     private MachineApp app(ApiCall apiCall) {
         return appCatalog
                 .machine(apiCall.name("app"), apiCall.asker())
-                .orElseThrow(() -> apiCall.refuse(404, "no such app; " + ApiWords.APPS + " lists yours"));
+                .orElseThrow(() -> apiCall.refuse(404, "app not found; see " + ApiWords.APPS + " for the apps that you can start"));
     }
 
     private static Refusal silent(ApiCall apiCall) {
-        return apiCall.refuse(503, "who manages the machines doesn't answer; try again in a moment");
+        return apiCall.refuse(503, "the server that manages the cloud machines is not responding; try again in a moment");
     }
 }

@@ -42,19 +42,19 @@ final class MetadataResources {
     List<Route> routes() {
         Shape all = new Shape.Record(MetadataInfo.class);
         return List.of(
-                Route.get(ALL, "getMetadata", "What a machine was told to remember, as it says itself")
+                Route.get(ALL, "getMetadata", "Get a node's metadata directly from that node")
                         .to(Access.ADMIN)
-                        .answers(200, all, "all of it")
-                        .fails(404, "no such node")
-                        .fails(503, "that machine doesn't answer")
+                        .answers(200, all, "all metadata entries of the node")
+                        .fails(404, "the node does not exist")
+                        .fails(503, "the node is not responding")
                         .by(apiCall -> now(apiCall, Metadata.Change.NOTHING)),
-                Route.post(ALL, "changeMetadata", "Set and remove entries, as a whole")
+                Route.post(ALL, "changeMetadata", "Set and remove metadata entries of a node in one atomic change")
                         .to(Access.ADMIN)
                         .takes(MetadataRequest.class)
-                        .answers(200, all, "all of it, as it is then")
-                        .fails(404, "no such node")
-                        .fails(409, "there would be too many entries")
-                        .fails(503, "that machine doesn't answer")
+                        .answers(200, all, "all metadata entries of the node after the change")
+                        .fails(404, "the node does not exist")
+                        .fails(409, "the change would exceed the maximum number of metadata entries")
+                        .fails(503, "the node is not responding")
                         .by(this::change));
     }
 
@@ -63,7 +63,7 @@ final class MetadataResources {
         NodeName node = node(apiCall);
         Answer answer = now(apiCall, change);
         LOG.info(
-                "node metadata node={} set={} removed={} by={}",
+                "node metadata changed node={} set={} removed={} by={}",
                 node,
                 change.set().keySet(),
                 change.remove(),
@@ -82,7 +82,7 @@ final class MetadataResources {
             Metadata now = nodes.at(node).change(change);
             return ApiCall.json(200, new MetadataInfo(node.value(), new TreeMap<>(now.entries())));
         } catch (IOException silent) {
-            throw apiCall.refuse(503, node + " doesn't answer; try again when it is up (" + silent.getMessage() + ")");
+            throw apiCall.refuse(503, node + " is not responding; try again when the node is back up (" + silent.getMessage() + ")");
         } catch (IllegalArgumentException tooMany) {
             throw apiCall.refuse(409, String.valueOf(tooMany.getMessage()));
         }
@@ -95,7 +95,7 @@ final class MetadataResources {
                     Optional.ofNullable(asked.set()).orElse(Map.of()),
                     Set.copyOf(new HashSet<>(Optional.ofNullable(asked.remove()).orElse(List.of()))));
         } catch (NullPointerException nothing) {
-            throw apiCall.refuse(400, "a key or a value is null");
+            throw apiCall.refuse(400, "metadata keys and values must not be null");
         } catch (IllegalArgumentException wrong) {
             throw apiCall.refuse(400, String.valueOf(wrong.getMessage()));
         }

@@ -67,42 +67,42 @@ final class NodeResources {
     List<Route> routes() {
         Shape one = new Shape.Record(NodeInfo.class);
         return List.of(
-                Route.get(ApiWords.NODES, "listNodes", "The nodes")
+                Route.get(ApiWords.NODES, "listNodes", "List the nodes")
                         .answers(200, new Shape.ListOf(NodeInfo.class), "the nodes")
                         .by(this::list),
-                Route.get(ONE, "getNode", "One node")
+                Route.get(ONE, "getNode", "Get a node")
                         .answers(200, one, "the node")
-                        .fails(404, "no such node")
+                        .fails(404, "the node does not exist")
                         .by(this::one),
-                Route.post(ONE + "/drain", "drainNode", "No new sessions; the present ones go on")
+                Route.post(ONE + "/drain", "drainNode", "Drain a node: it accepts no new sessions, and existing sessions keep running")
                         .to(Access.ADMIN)
                         .answers(200, one, "the node")
-                        .fails(404, "no such node")
-                        .fails(503, "that machine doesn't answer")
+                        .fails(404, "the node does not exist")
+                        .fails(503, "the node is not responding")
                         .by(apiCall -> drain(apiCall, true)),
-                Route.post(ONE + "/undrain", "undrainNode", "Take new sessions again")
+                Route.post(ONE + "/undrain", "undrainNode", "Let a drained node accept new sessions again")
                         .to(Access.ADMIN)
                         .answers(200, one, "the node")
-                        .fails(404, "no such node")
-                        .fails(503, "that machine doesn't answer")
+                        .fails(404, "the node does not exist")
+                        .fails(503, "the node is not responding")
                         .by(apiCall -> drain(apiCall, false)),
-                Route.post(ONE + "/forget", "forgetNode", "Take a machine that never comes back off the list")
+                Route.post(ONE + "/forget", "forgetNode", "Remove a permanently offline node from the cluster's node list")
                         .to(Access.ADMIN)
                         .takes(ForgetRequest.class)
-                        .answers(202, one, "the node; all have forgotten it soon")
-                        .fails(404, "no such node")
-                        .fails(409, "it isn't out of reach; or it is to be shut out, and this node can't decide that")
+                        .answers(202, one, "the node, which all other nodes will remove from their lists shortly")
+                        .fails(404, "the node does not exist")
+                        .fails(409, "the node is still reachable, or 'revoke' was" + " requested and this node cannot revoke other nodes")
                         .by(this::forget),
-                Route.get(ApiWords.TIMELINE, "timeline", "What has happened to the nodes, newest first")
-                        .answers(200, new Shape.ListOf(HappenedInfo.class), "at most " + NodeTimeline.MOST + " things")
+                Route.get(ApiWords.TIMELINE, "timeline", "List recent node events, newest first")
+                        .answers(200, new Shape.ListOf(HappenedInfo.class), "at most " + NodeTimeline.MOST + " events")
                         .by(_ -> ApiCall.json(200, new Items<>(nodeTimeline.happened()))),
-                Route.get(ApiWords.GUESTS, "listGuests", "Who works on the nodes beside their sessions")
+                Route.get(ApiWords.GUESTS, "listGuests", "List users who work on the nodes outside of Carrel sessions")
                         .to(Access.ADMIN)
-                        .answers(200, new Shape.ListOf(GuestInfo.class), "those signed in to RStudio itself")
+                        .answers(200, new Shape.ListOf(GuestInfo.class), "the users who are signed in directly to RStudio Server")
                         .by(_ -> ApiCall.json(200, new Items<>(guests(views.current())))),
-                Route.get(ApiWords.TROUBLES, "listTroubles", "What an administrator should look at")
+                Route.get(ApiWords.TROUBLES, "listTroubles", "List problems that need an administrator's attention")
                         .to(Access.ADMIN)
-                        .answers(200, new Shape.ListOf(TroubleInfo.class), "the troubles that last")
+                        .answers(200, new Shape.ListOf(TroubleInfo.class), "the current problems")
                         .by(this::troubles));
     }
 
@@ -148,7 +148,7 @@ final class NodeResources {
         if (Boolean.TRUE.equals(apiCall.body(ForgetRequest.class).revoke())) return shutOut(apiCall, other);
         if (other.isEmpty()) {
             NodeFacts own = node(apiCall);
-            throw apiCall.refuse(409, own.name() + " is this node itself");
+            throw apiCall.refuse(409, own.name() + " is the node that received this request; a node cannot remove itself");
         }
         NodeName name = other.get().name();
         return switch (members.forget(name)) {
@@ -160,7 +160,7 @@ final class NodeResources {
             }
             case Forgot.Reachable() ->
                 throw apiCall.refuse(
-                        409, name + " is " + other.get().state().word() + ", not out of reach; stop it there first");
+                        409, name + " is still reachable (state: " + other.get().state().word() + "); stop Carrel on that node first");
             case Forgot.Unknown() -> throw apiCall.refuse(404, UnknownNames.noNode(views.current()));
         };
     }
@@ -169,7 +169,7 @@ final class NodeResources {
     private Answer shutOut(ApiCall apiCall, Optional<OtherNode> other) throws IOException {
         String named = other.map(node -> node.id().value()).orElse(apiCall.name("name"));
         if (views.current().nodes().stream().anyMatch(own -> own.name().value().equals(named)))
-            throw apiCall.refuse(409, named + " is this node itself");
+            throw apiCall.refuse(409, named + " is the node that received this request; a node cannot remove itself");
         return switch (shutOuts.shutOut(named)) {
             case ShutOuts.Answer.Done(var one) -> {
                 audit.note(Entry.of(What.NODE_SHUT_OUT, apiCall.asker().user(), Entry.OK)
@@ -179,7 +179,7 @@ final class NodeResources {
                 yield ApiCall.json(202, other.isPresent() ? info(other.get()) : folding.unknown(one.name()));
             }
             case ShutOuts.Answer.Unknown() ->
-                throw apiCall.refuse(404, UnknownNames.noNode(views.current()) + "; the log has the ids of others");
+                throw apiCall.refuse(404, UnknownNames.noNode(views.current()) + "; for a node that is no longer listed, use its ID from the log");
             case ShutOuts.Answer.Impossible(var why) -> throw apiCall.refuse(409, why);
         };
     }
@@ -204,9 +204,9 @@ final class NodeResources {
         try {
             nodes.at(name).drain(on);
         } catch (IOException silent) {
-            throw apiCall.refuse(503, name + " doesn't answer; try again when it is up (" + silent.getMessage() + ")");
+            throw apiCall.refuse(503, name + " is not responding; try again when the node is back up (" + silent.getMessage() + ")");
         }
-        LOG.info("node drain node={} on={} by={}", name, on, apiCall.asker().user());
+        LOG.info("node drain state changed node={} on={} by={}", name, on, apiCall.asker().user());
         audit.note(Entry.of(What.NODE_DRAIN, apiCall.asker().user(), on ? "on" : "off")
                 .with("node", name)
                 .asked(apiCall.head()));

@@ -156,7 +156,7 @@ final class OpenApi {
         if (type == int.class || type == Integer.class) return Map.of("type", "integer", "format", "int32");
         if (type == long.class || type == Long.class) return Map.of("type", "integer", "format", "int64");
         if (type == double.class || type == Double.class) return Map.of("type", "number", "format", "double");
-        throw new IllegalStateException("a wire record holds something that has no schema yet: " + type);
+        throw new IllegalStateException("no OpenAPI schema is defined for this field type of an API record: " + type);
     }
 
     private static Map<String, Object> parameter(
@@ -192,14 +192,14 @@ final class OpenApi {
     private static List<Outcome> sharedErrors(Route route) {
         List<Outcome> shared = new ArrayList<>();
         Route.Shape trouble = new Route.Shape.Trouble();
-        shared.add(new Outcome(400, "a parameter or the body is wrong; the detail names it", trouble));
-        if (route.access() != Access.ANYONE) shared.add(new Outcome(401, "not signed in", trouble));
+        shared.add(new Outcome(400, "a parameter or the request body is invalid; the 'detail' field says which", trouble));
+        if (route.access() != Access.ANYONE) shared.add(new Outcome(401, "authentication is required", trouble));
         if (route.access() != Access.ANYONE)
-            shared.add(new Outcome(403, "not allowed, or not meant by the user", trouble));
-        if (!route.produces().isEmpty()) shared.add(new Outcome(406, "the client doesn't take this type", trouble));
+            shared.add(new Outcome(403, "permission denied, or the request failed the cross-site request forgery (CSRF) check", trouble));
+        if (!route.produces().isEmpty()) shared.add(new Outcome(406, "the Accept header does not allow the media type of this resource", trouble));
         if (route.takes().isPresent()) {
-            shared.add(new Outcome(413, "the body is too long", trouble));
-            shared.add(new Outcome(415, "the body isn't JSON", trouble));
+            shared.add(new Outcome(413, "the request body is too large", trouble));
+            shared.add(new Outcome(415, "the request body is not JSON", trouble));
         }
         return shared;
     }

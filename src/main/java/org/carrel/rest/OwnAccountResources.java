@@ -35,27 +35,27 @@ final class OwnAccountResources {
 
     List<Route> routes() {
         return List.of(
-                Route.post(ApiWords.CONFIRMATION, "confirm", "Prove again who you are, on a page that changes users")
+                Route.post(ApiWords.CONFIRMATION, "confirm", "Confirm your password in the browser before a sensitive change, such as editing users")
                         .takes(ConfirmationRequest.class)
-                        .answers(200, new Shape.Record(ConfirmationAnswer.class), "to be sent with what you change")
-                        .fails(409, "you aren't signed in by a browser")
-                        .fails(429, "too many attempts; Retry-After says when to try again")
+                        .answers(200, new Shape.Record(ConfirmationAnswer.class), "a confirmation value to send with the requests that make the change")
+                        .fails(409, "the request was not authenticated with a browser cookie")
+                        .fails(429, "too many password attempts; the Retry-After header says when to try again")
                         .by(this::confirm),
-                Route.post(ApiWords.OWN_SIGN_OUTS, "signOutElsewhere", "End your sign-ins in all other browsers")
-                        .answers(204, new Shape.Nothing(), "they must sign in anew; tokens and sessions stay")
+                Route.post(ApiWords.OWN_SIGN_OUTS, "signOutElsewhere", "Sign out of all your other browsers")
+                        .answers(204, new Shape.Nothing(), "your other browsers must sign in again; your tokens and sessions are not affected")
                         .by(this::signOutElsewhere),
-                Route.post(ApiWords.OWN_PASSWORD, "changePassword", "Another password for yourself")
+                Route.post(ApiWords.OWN_PASSWORD, "changePassword", "Change your password")
                         .to(Access.PASSWORD)
                         .takes(PasswordRequest.class)
-                        .answers(204, new Shape.Nothing(), "it holds; other browsers are signed out")
-                        .fails(409, "it is kept elsewhere; the detail says where")
-                        .fails(429, "too many attempts; Retry-After says when to try again")
+                        .answers(204, new Shape.Nothing(), "the password was changed, and your other browsers are signed out")
+                        .fails(409, "your password is managed elsewhere; the 'detail' field says where")
+                        .fails(429, "too many password attempts; the Retry-After header says when to try again")
                         .by(this::changePassword));
     }
 
     private Answer confirm(ApiCall apiCall) throws IOException, InterruptedException {
         if (apiCall.request().proof() != Proof.COOKIE)
-            throw apiCall.refuse(409, "this is for pages; send name and password (Basic) with the request itself");
+            throw apiCall.refuse(409, "password confirmation is only for browsers; API clients must send the user" + " name and password with the request itself (HTTP Basic authentication)");
         ConfirmationRequest given = apiCall.body(ConfirmationRequest.class);
         UserId asker = apiCall.asker().person();
         String typed =
@@ -66,7 +66,7 @@ final class OwnAccountResources {
             proven = freshProof.check(apiCall, typed, given.password());
         } catch (Refusal refusal) {
             throw refusal.answer().status() == 401
-                    ? new Refusal(Problems.named(apiCall.head(), 403, "wrong", "name or password is wrong"))
+                    ? new Refusal(Problems.named(apiCall.head(), 403, "wrong", "incorrect user name or password"))
                     : refusal;
         }
         if (!proven.user().equals(asker))
@@ -116,6 +116,6 @@ final class OwnAccountResources {
     }
 
     private static Refusal inFile(ApiCall apiCall) {
-        return apiCall.refuse(409, "your password stands in the users file; ask an administrator to change it there");
+        return apiCall.refuse(409, "your password is set in the users file; ask an administrator to change it in that file");
     }
 }

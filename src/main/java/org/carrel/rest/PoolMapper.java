@@ -16,11 +16,10 @@ import org.carrel.port.Pools.Rented;
 /// What the REST interface says of a pool.
 final class PoolMapper {
     private static final String NOT_OURS =
-            "another manager launched it, or other settings did, and it may be in use; if it isn't, end it now";
+            "this machine was launched by another pool manager or with different" + " settings, and may be in use; if it is not in use, terminate it now";
 
     private static final String NOT_THERE =
-            "the engine was asked for it before with something else, and lists none: the place is free again in some"
-                    + " minutes";
+            "an earlier launch request for this slot used different parameters, and the" + " engine lists no machine for it; the slot becomes free again in a few minutes";
 
     private PoolMapper() {}
 

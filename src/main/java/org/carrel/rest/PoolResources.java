@@ -33,25 +33,25 @@ final class PoolResources {
     List<Route> routes() {
         Shape one = new Shape.Record(PoolInfo.class);
         return List.of(
-                Route.get(ApiWords.POOLS, "listPools", "The pools of rented machines, each with its machines")
+                Route.get(ApiWords.POOLS, "listPools", "List the pools of cloud machines and the machines in each pool")
                         .to(Access.ADMIN)
-                        .answers(200, new Shape.Record(PoolsInfo.class), "the pools, by name")
-                        .fails(503, "who manages them doesn't answer")
+                        .answers(200, new Shape.Record(PoolsInfo.class), "the pools, sorted by name")
+                        .fails(503, "the node that manages the machine pool is not responding")
                         .by(apiCall -> ApiCall.json(200, PoolMapper.info(all(apiCall)))),
-                Route.get(ONE, "getPool", "One pool")
+                Route.get(ONE, "getPool", "Get a pool")
                         .to(Access.ADMIN)
                         .answers(200, one, "the pool")
-                        .fails(404, "no such pool")
-                        .fails(503, "who manages it doesn't answer")
+                        .fails(404, "the pool does not exist")
+                        .fails(503, "the node that manages the machine pool is not responding")
                         .by(apiCall -> now(apiCall, 200)),
-                change("resize", "resizePool", "Another number of machines, until the settings name other ones")
+                change("resize", "resizePool", "Resize a pool; the new size applies until the size in the settings file changes")
                         .takes(PoolSizeRequest.class)
                         .by(this::resize),
-                change("drain", "drainPool", "Nobody gets a machine of it any more; each goes when it is unused")
+                change("drain", "drainPool", "Drain a pool: stop assigning its machines, and terminate each machine once it is unused")
                         .by(apiCall -> drain(apiCall, true)),
-                change("undrain", "undrainPool", "Users get machines of it again")
+                change("undrain", "undrainPool", "Let a drained pool assign machines to users again")
                         .by(apiCall -> drain(apiCall, false)),
-                change("slots/{slot}/retire", "retireMachine", "End one machine: when it is unused, or now")
+                change("slots/{slot}/retire", "retireMachine", "Terminate a pool machine, either immediately or once it is unused")
                         .takes(RetireRequest.class)
                         .by(this::retire));
     }
@@ -59,14 +59,14 @@ final class PoolResources {
     private static Route.Builder change(String verb, String id, String summary) {
         return Route.post(ONE + "/" + verb, id, summary)
                 .to(Access.ADMIN)
-                .answers(202, new Shape.Record(PoolInfo.class), "it is under way; the pool as it is now")
-                .fails(404, "no such pool, or no such slot")
-                .fails(503, "who manages it doesn't answer");
+                .answers(202, new Shape.Record(PoolInfo.class), "the change has started; the response contains the current state of the pool")
+                .fails(404, "the pool or the slot does not exist")
+                .fails(503, "the node that manages the machine pool is not responding");
     }
 
     private Answer resize(ApiCall apiCall) throws IOException, InterruptedException {
         PoolSizeRequest wanted = apiCall.body(PoolSizeRequest.class);
-        if (wanted.minFree() == null && wanted.max() == null) throw apiCall.refuse(400, "give minFree, max, or both");
+        if (wanted.minFree() == null && wanted.max() == null) throw apiCall.refuse(400, "specify minFree, max or both");
         String pool = pool(apiCall).rules().name();
         Entry entry =
                 Entry.of(What.POOL_CHANGE, apiCall.asker().user(), Entry.OK).with("pool", pool);
@@ -94,7 +94,7 @@ final class PoolResources {
         Pools.Place slot = pool.slots().stream()
                 .filter(place -> Integer.toString(place.number()).equals(apiCall.name("slot")))
                 .findFirst()
-                .orElseThrow(() -> apiCall.refuse(404, "this pool has no such slot"));
+                .orElseThrow(() -> apiCall.refuse(404, "slot not found in this pool"));
         boolean atOnce = now != null && now;
         return changed(
                 apiCall,
@@ -133,7 +133,7 @@ final class PoolResources {
                 .filter(pool -> pool.rules().name().equals(apiCall.name("name")))
                 .findFirst()
                 .orElseThrow(() -> heard.silent().isEmpty()
-                        ? apiCall.refuse(404, "no such pool; " + ApiWords.POOLS + " lists them")
+                        ? apiCall.refuse(404, "pool not found; see " + ApiWords.POOLS + " for the available pools")
                         : silent(apiCall, heard.gap().orElse("")));
     }
 
@@ -146,6 +146,6 @@ final class PoolResources {
     }
 
     private static Refusal silent(ApiCall apiCall, String why) {
-        return apiCall.refuse(503, "who manages the pools doesn't answer; try again in a moment (" + why + ")");
+        return apiCall.refuse(503, "the node that manages the pools is not responding; try again in a moment (" + why + ")");
     }
 }

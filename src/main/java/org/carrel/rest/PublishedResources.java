@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
 /// catalog calls it. `Publishing` decides who may what.
 final class PublishedResources {
     private static final String ONE = ApiWords.PUBLISHED + "/{app}";
-    private static final String NONE = "no such app, or you aren't among its owners";
-    private static final String UNHEARD = "this machine serves no users";
+    private static final String NONE = "the app does not exist, or you are not one of its owners";
+    private static final String UNHEARD = "this node does not have the gateway role";
     private static final Shape APP = new Shape.Record(PublishedInfo.class);
     /// of the users that a refusal names
     private static final int NAMED_MOST = 10;
@@ -70,59 +70,59 @@ final class PublishedResources {
                 Route.get(
                                 ApiWords.PUBLISHED,
                                 "listPublished",
-                                "The published apps that you own; for administrators all")
+                                "List the published apps that you own, or all published apps if you are an administrator")
                         .to(Access.USE_OR_PUBLISH)
-                        .answers(200, new Shape.ListOf(PublishedSummary.class), "the oldest first")
+                        .answers(200, new Shape.ListOf(PublishedSummary.class), "the published apps, oldest first")
                         .by(this::list),
-                Route.post(ApiWords.PUBLISHED, "createPublished", "Make an app that is yours alone, and has no version")
+                Route.post(ApiWords.PUBLISHED, "createPublished", "Create an empty published app with you as its only owner")
                         .to(Access.PUBLISH)
                         .takes(PublishedNamesRequest.class)
                         .answers(201, APP, "the app")
-                        .fails(409, "you own one of this name, there are too many, or " + UNHEARD)
+                        .fails(409, "you already own an app with this name, there are too many published apps, or " + UNHEARD)
                         .by(refusing(this::create)),
-                Route.get(ONE, "showPublished", "A published app with its versions")
+                Route.get(ONE, "showPublished", "Get a published app and its versions")
                         .to(Access.USE_OR_PUBLISH)
                         .answers(200, APP, "the app")
                         .fails(404, NONE)
                         .by(refusing(call -> answer(named(call)))),
-                changing(Route.delete(ONE, "deletePublished", "Delete an app for good; its sessions end"))
-                        .answers(204, new Shape.Nothing(), "it is gone, with its versions and variables")
+                changing(Route.delete(ONE, "deletePublished", "Permanently delete a published app and stop its sessions"))
+                        .answers(204, new Shape.Nothing(), "the app was deleted, including its versions and variables")
                         .by(refusing(this::delete)),
-                changing(Route.post(ONE + "/versions", "uploadVersion", "Upload a tar.gz with a manifest.json"))
+                changing(Route.post(ONE + "/versions", "uploadVersion", "Upload a new version of an app as a tar.gz archive that contains manifest.json"))
                         .takesFile("application/gzip")
-                        .answers(201, new Shape.Record(PublishedVersion.class), "it is kept; a deployment builds it")
-                        .fails(413, "it is larger than publishing.size")
-                        .fails(507, "the disk has no room for it")
+                        .answers(201, new Shape.Record(PublishedVersion.class), "the version was stored; create a deployment to build it")
+                        .fails(413, "the upload is larger than the publishing.size setting allows")
+                        .fails(507, "there is not enough disk space for the upload")
                         .by(refusing(this::upload)),
-                changing(Route.post(ONE + "/deployments", "deployVersion", "Make a version live, or ready to preview"))
+                changing(Route.post(ONE + "/deployments", "deployVersion", "Deploy a version of an app, either live or as a preview"))
                         .takes(PublishedDeploymentRequest.class)
-                        .answers(202, new Shape.Record(PublishedDeployment.class), "over, if it was built before")
+                        .answers(202, new Shape.Record(PublishedDeployment.class), "the deployment, which is already finished if the version was built earlier")
                         .by(refusing(this::deploy)),
-                Route.get(ONE + "/deployments/{id}", "deploymentLog", "How far a deployment is, and its log")
+                Route.get(ONE + "/deployments/{id}", "deploymentLog", "Get the status and the log of a deployment")
                         .to(Access.USE_OR_PUBLISH)
-                        .parameter("first", Type.WHOLE_NUMBER, "line that is wanted, from 0")
-                        .parameter("wait", Type.WHOLE_NUMBER, "seconds, for that line or the end; up to 5")
-                        .answers(200, new Shape.Record(PublishedLog.class), "ask again while it runs")
-                        .fails(404, NONE + ", or no such deployment")
+                        .parameter("first", Type.WHOLE_NUMBER, "the number of the first log line to return, starting at 0")
+                        .parameter("wait", Type.WHOLE_NUMBER, "how many seconds to wait for new log lines or for the deployment to finish; at most 5")
+                        .answers(200, new Shape.Record(PublishedLog.class), "the status and log lines; repeat the request while the deployment is running")
+                        .fails(404, NONE + ", or the deployment does not exist")
                         .fails(409, UNHEARD)
                         .by(refusing(this::log)),
                 changing(Route.post(
-                                ONE + "/permissions", "permitPublished", "Say who owns an app, and who may open it"))
+                                ONE + "/permissions", "permitPublished", "Set the owners of a published app and who can open it"))
                         .takes(PublishedPermissionsRequest.class)
-                        .answers(200, APP, "as it is now")
+                        .answers(200, APP, "the updated app")
                         .by(refusing(this::permit)),
-                changing(Route.post(ONE + "/variables", "setVariables", "Set or remove secrets, for new sessions"))
+                changing(Route.post(ONE + "/variables", "setVariables", "Set or remove an app's secret variables; changes apply to new sessions"))
                         .takes(PublishedVariablesRequest.class)
-                        .answers(200, APP, "as it is now")
+                        .answers(200, APP, "the updated app")
                         .by(refusing(this::setVariables)),
                 changing(Route.post(
-                                ONE + "/title", "renamePublished", "Rename an app; once deployed, its address stays"))
+                                ONE + "/title", "renamePublished", "Rename a published app; its URL does not change after the first deployment"))
                         .takes(PublishedNamesRequest.class)
-                        .answers(200, APP, "as it is now")
+                        .answers(200, APP, "the updated app")
                         .by(refusing(this::rename)),
-                changing(Route.post(ONE + "/trust", "trustPublished", "As administrator, trust an app in path mode"))
+                changing(Route.post(ONE + "/trust", "trustPublished", "Mark a published app as trusted to run under the portal's host name (administrators only)"))
                         .takes(PublishedTrustRequest.class)
-                        .answers(200, APP, "as it is now")
+                        .answers(200, APP, "the updated app")
                         .by(refusing(this::trust)));
     }
 
@@ -184,7 +184,7 @@ final class PublishedResources {
                 .filter(it -> it.number() == number)
                 .findFirst()
                 .orElseThrow(() -> call.refuse(
-                        404, "the app has no such version; the newest " + VersionHistory.VERSIONS_KEPT + " are kept"))
+                        404, "app version not found; only the newest " + VersionHistory.VERSIONS_KEPT + " versions are kept"))
                 .id();
     }
 
@@ -194,7 +194,7 @@ final class PublishedResources {
         Deployment deployment = named(call)
                 .history()
                 .deployment(call.name("id"))
-                .orElseThrow(() -> call.refuse(404, "the app has no such deployment"));
+                .orElseThrow(() -> call.refuse(404, "deployment not found for this app"));
         return ApiCall.json(200, PublishedMapper.log(publishing.watch(call.asker(), deployment.id(), first, wait)));
     }
 
@@ -228,7 +228,7 @@ final class PublishedResources {
                 .collect(Collectors.joining(", "));
         if (!unknown.isEmpty())
             throw new IllegalArgumentException(
-                    "nobody signs in as " + unknown + "; who has never been here is reached by their group");
+                    "user not found: " + unknown + "; to give access to users who have never signed in, add their group instead");
         return names.stream().map(UserId::new).collect(Collectors.toSet());
     }
 
@@ -238,7 +238,7 @@ final class PublishedResources {
         for (String name : texts(Objects.requireNonNullElse(wanted.remove(), List.of())))
             changes.put(name, Optional.empty());
         Objects.requireNonNullElse(wanted.set(), Map.<String, String>of()).forEach((name, value) -> {
-            if (value == null) throw call.refuse(400, "set: each value is a text; \"remove\" takes a variable away");
+            if (value == null) throw call.refuse(400, "set: each value must be a string; use \"remove\" to delete a variable");
             changes.put(name, Optional.of(new SecretValue(value)));
         });
         return answer(publishing.setVariables(asker(call), call.name("app"), changes));

@@ -70,27 +70,27 @@ final class QuotaResources {
     List<Route> routes() {
         Shape one = new Shape.Record(QuotaInfo.class);
         return List.of(
-                Route.get(ApiWords.QUOTAS, "listQuotas", "What users may have and have, who is limited first")
+                Route.get(ApiWords.QUOTAS, "listQuotas", "List users' quotas and current usage, starting with users who have reached a limit")
                         .to(Access.ADMIN)
-                        .parameter("limited", Type.YES_OR_NO, "only those whose next start is refused")
-                        .answers(200, new Shape.ListOf(QuotaInfo.class), "who has a session, a grant, or used time")
+                        .parameter("limited", Type.YES_OR_NO, "return only users who cannot start another session because of a quota")
+                        .answers(200, new Shape.ListOf(QuotaInfo.class), "the quotas of all users who have a session, a quota grant or recorded session time")
                         .by(this::list),
-                Route.get(ONE, "getQuota", "What one user may have and has: yourself, or an administrator's question")
-                        .answers(200, one, "limits, this week's time, and grants")
-                        .fails(404, "no such user, or another one, and you are no administrator")
+                Route.get(ONE, "getQuota", "Get your quota and usage, or those of any user if you are an administrator")
+                        .answers(200, one, "the user's limits, session time used this week, and quota grants")
+                        .fails(404, "the user does not exist, or you asked about another user and are not an administrator")
                         .by(this::one),
-                Route.post(ONE + "/grants", "grantMore", "More than the rules allow, for a time")
+                Route.post(ONE + "/grants", "grantMore", "Grant a user a temporary quota increase")
                         .to(Access.ADMIN)
                         .takes(GrantRequest.class)
-                        .answers(201, one, "as it is then")
-                        .fails(404, "no such user")
-                        .fails(409, "this machine remembers too much already")
+                        .answers(201, one, "the user's quota, including the new grant")
+                        .fails(404, "the user does not exist")
+                        .fails(409, "this node has no room to store another quota grant")
                         .by(this::grant),
-                Route.delete(ONE + "/grants/{id}", "endGrant", "End it before its time")
+                Route.delete(ONE + "/grants/{id}", "endGrant", "Revoke a quota grant before it expires")
                         .to(Access.ADMIN)
-                        .answers(204, new Shape.Nothing(), "it is over")
-                        .fails(404, "no such grant")
-                        .fails(503, "the machine that remembers it doesn't answer")
+                        .answers(204, new Shape.Nothing(), "the quota grant was revoked")
+                        .fails(404, "the quota grant does not exist")
+                        .fails(503, "the node that stores the quota grant is not responding")
                         .by(this::end));
     }
 
@@ -113,7 +113,7 @@ final class QuotaResources {
     private Answer one(ApiCall apiCall) throws IOException, InterruptedException {
         UserId user = user(apiCall);
         if (!apiCall.asker().user().equals(user) && !apiCall.asker().isAdmin())
-            throw apiCall.refuse(404, "no such quota; " + ApiWords.ME + " says who you are");
+            throw apiCall.refuse(404, "quota not found; see " + ApiWords.ME + " for your user name");
         QuotaMapper folding = folding(Optional.of(user), Metadata.NONE);
         // who was removed may have used time this week, and a local asker is no user
         if (!people.test(user)
@@ -182,7 +182,7 @@ final class QuotaResources {
                     forget(apiCall, node.getKey(), id);
                     found = true;
                 }
-        if (!found) throw apiCall.refuse(404, "no such grant; " + ApiWords.QUOTAS + "/" + user + " lists them");
+        if (!found) throw apiCall.refuse(404, "quota grant not found; see " + ApiWords.QUOTAS + "/" + user + " for the user's grants");
         audit.note(Entry.of(What.QUOTA_GRANT, apiCall.asker().user(), "ended")
                 .with("to", user)
                 .with("grant", id)
@@ -194,7 +194,7 @@ final class QuotaResources {
         try {
             nodes.at(node).change(Metadata.Change.remove(Grant.key(id)));
         } catch (IOException silent) {
-            throw apiCall.refuse(503, node + ", which remembers it, doesn't answer; try again when it is up");
+            throw apiCall.refuse(503, node + " stores this quota grant and is not responding; try again when the node is back up");
         }
     }
 
@@ -208,7 +208,7 @@ final class QuotaResources {
 
     private static UserId user(ApiCall apiCall) {
         String name = apiCall.name("user");
-        if (!UserId.isWellFormed(name)) throw apiCall.refuse(404, "no user can have that name");
+        if (!UserId.isWellFormed(name)) throw apiCall.refuse(404, "invalid user name");
         return new UserId(name);
     }
 }

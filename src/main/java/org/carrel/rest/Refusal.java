@@ -7,7 +7,7 @@ final class Refusal extends RuntimeException {
     private final transient Answer.Whole answer;
 
     Refusal(Answer.Whole answer) {
-        super("refused with " + answer.status(), null, false, false);
+        super("request refused with status " + answer.status(), null, false, false);
         this.answer = answer;
     }
 

@@ -60,22 +60,22 @@ final class ServiceResources {
 
     List<Route> routes() {
         return List.of(
-                Route.get(ApiWords.SERVICES, "listServices", "The services and their copies")
+                Route.get(ApiWords.SERVICES, "listServices", "List the services and their replicas")
                         .to(Access.ADMIN)
-                        .answers(200, new Shape.ListOf(ServiceInfo.class), "in the order of the catalogue")
+                        .answers(200, new Shape.ListOf(ServiceInfo.class), "the services, in catalog order")
                         .by(this::list),
-                Route.get(ONE, "getService", "One service and its copies")
+                Route.get(ONE, "getService", "Get a service and its replicas")
                         .to(Access.ADMIN)
                         .answers(200, new Shape.Record(ServiceInfo.class), "the service")
-                        .fails(404, "no such service")
+                        .fails(404, "the service does not exist")
                         .by(apiCall -> ApiCall.json(200, info(service(apiCall)))),
-                Route.post(ONE, "launchService", "Have so many copies of a service")
+                Route.post(ONE, "launchService", "Set the number of replicas of a service")
                         .to(Access.ADMIN)
                         .takes(LaunchRequest.class)
-                        .answers(200, new Shape.Stream(), "events named step, to the end; it goes on when nobody reads")
-                        .fails(404, "no such service")
-                        .fails(409, "another launch of it goes on here, or each node runs it as the settings say")
-                        .fails(429, "too many open streams")
+                        .answers(200, new Shape.Stream(), "a stream of 'step' events until the launch finishes;" + " the launch continues if the client disconnects")
+                        .fails(404, "the service does not exist")
+                        .fails(409, "another launch of this service is in progress on this node," + " or the service has a fixed per-node replica count")
+                        .fails(429, "too many event streams are open")
                         .by(this::launch));
     }
 
@@ -98,14 +98,13 @@ final class ServiceResources {
         if (perNode > 0)
             throw apiCall.refuse(
                     409,
-                    "each node runs " + perNode + " of " + app.id() + ", as the settings say: change per-node there, or"
-                            + " keep one node out with carrel meta NODE service." + app.id() + "=off");
+                    "the per-node setting runs " + perNode + " replica(s) of " + app.id() + " on every node; change per-node in the settings file, or" + " exclude a node with carrel meta NODE service." + app.id() + "=off");
         return eventStreams.open(apiCall, asker -> {
             Feed<Step> steps = serviceLauncher
                     .launch(app.id(), copies)
                     .orElseThrow(
-                            () -> apiCall.refuse(409, "another launch of " + app.id() + " goes on here; wait for it"));
-            LOG.info("service launch app={} copies={} by={}", app.id(), copies, asker.user());
+                            () -> apiCall.refuse(409, "another launch of " + app.id() + " is in progress on this node; wait for that launch to finish"));
+            LOG.info("service launch requested app={} copies={} by={}", app.id(), copies, asker.user());
             audit.note(Entry.of(What.SERVICE_LAUNCH, asker.user(), Entry.OK)
                     .with("app", app.id())
                     .with("copies", copies)
@@ -121,7 +120,7 @@ final class ServiceResources {
                 .filter(app -> app.id().value().equals(id) && app.service().isPresent())
                 .findFirst()
                 .orElseThrow(() -> apiCall.refuse(
-                        404, "no such service in this node's catalogue; " + ApiWords.SERVICES + " lists them"));
+                        404, "service not found in this node's catalog; see " + ApiWords.SERVICES + " for the available services"));
     }
 
     private ServiceInfo info(App app) {

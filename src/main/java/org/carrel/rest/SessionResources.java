@@ -79,45 +79,45 @@ final class SessionResources {
     List<Route> routes() {
         Shape one = new Shape.Record(SessionInfo.class);
         return List.of(
-                Route.get(ApiWords.SESSIONS, "listSessions", "Your sessions, newest first; ended ones stay a while")
-                        .parameter("owner", Type.TEXT, "only this user's; others' for administrators")
-                        .parameter("app", Type.TEXT, "only of this app")
-                        .parameter("state", Type.TEXT, "reserved, starting, ready, draining or ended")
+                Route.get(ApiWords.SESSIONS, "listSessions", "List your sessions, newest first, including recently ended sessions")
+                        .parameter("owner", Type.TEXT, "return only this user's sessions; only administrators can specify another user")
+                        .parameter("app", Type.TEXT, "return only sessions of this app")
+                        .parameter("state", Type.TEXT, "return only sessions in this state: reserved, starting, ready, draining or ended")
                         .parameter(
                                 "all",
                                 Type.YES_OR_NO,
-                                "everybody's, for administrators, and with 'app' for who manages it")
+                                "include the sessions of all users; allowed for" + " administrators, and for an app's managers if 'app' is set")
                         .answers(200, new Shape.ListOf(SessionInfo.class), "the sessions")
                         .by(this::list),
-                Route.post(ApiWords.SESSIONS, "startSession", "Start an app, or return to its session")
+                Route.post(ApiWords.SESSIONS, "startSession", "Start a session of an app, or return your existing session")
                         .takes(StartRequest.class)
-                        .answers(201, one, "begun; follow its events until it is ready")
-                        .answers(200, one, "it was there already")
-                        .fails(400, "what was chosen isn't offered; the detail says what is")
-                        .fails(404, "no such app, or not for you; or no such node")
-                        .fails(409, "it can't be started here, or you have all you may; the detail says what to do")
-                        .fails(503, "full, draining, or you wait in line; Retry-After says when to ask again")
+                        .answers(201, one, "the session is starting; follow its event stream until it is ready")
+                        .answers(200, one, "the session already exists")
+                        .fails(400, "a selected option is not available; the 'detail' field lists the available options")
+                        .fails(404, "the app or the node does not exist, or you do not have access to the app")
+                        .fails(409, "the app cannot be started on this cluster, or you have" + " reached your quota; the 'detail' field says what to do")
+                        .fails(503, "the nodes are full or draining, or you are waiting in" + " line; the Retry-After header says when to try again")
                         .by(this::start),
-                Route.get(ONE, "getSession", "One session")
+                Route.get(ONE, "getSession", "Get a session")
                         .answers(200, one, "the session")
-                        .fails(404, "no such session, or not yours")
+                        .fails(404, "the session does not exist or belongs to another user")
                         .by(apiCall -> ApiCall.json(200, info(session(apiCall), apiCall))),
-                Route.delete(ONE, "stopSession", "Stop a session in the manner of its kind; twice is harmless")
-                        .parameter("reason", Type.TEXT, "for its user to read, at most " + MOST_REASON + " characters")
-                        .answers(200, one, "the session as it now is: draining or ended")
-                        .fails(404, "no such session, or not yours")
-                        .fails(503, "its machine doesn't answer")
+                Route.delete(ONE, "stopSession", "Stop a session gracefully; repeating the request has no further effect")
+                        .parameter("reason", Type.TEXT, "a message to show to the session's owner, at most " + MOST_REASON + " characters")
+                        .answers(200, one, "the session, now in the state draining or ended")
+                        .fails(404, "the session does not exist or belongs to another user")
+                        .fails(503, "the node that runs the session is not responding")
                         .by(this::stop),
-                Route.post(ONE + "/extend", "extendSession", "Keep a session running: counts as use, now")
+                Route.post(ONE + "/extend", "extendSession", "Extend a session by resetting its idle timeout")
                         .answers(200, one, "the session")
-                        .fails(404, "no such session, or not yours")
-                        .fails(503, "its machine doesn't answer")
+                        .fails(404, "the session does not exist or belongs to another user")
+                        .fails(503, "the node that runs the session is not responding")
                         .by(this::extend),
-                Route.get(ONE + "/logs", "getSessionLog", "The last lines of a session's output")
-                        .parameter("lines", Type.WHOLE_NUMBER, "1 to " + MOST_LINES + ", else " + USUAL_LINES)
-                        .answers(200, new Shape.Text(), "oldest first")
-                        .fails(403, "it is of a published app that isn't yours; the detail says whom to tell")
-                        .fails(404, "no such session, or not yours")
+                Route.get(ONE + "/logs", "getSessionLog", "Get the last lines of a session's log")
+                        .parameter("lines", Type.WHOLE_NUMBER, "number of log lines, from 1 to " + MOST_LINES + "; default: " + USUAL_LINES)
+                        .answers(200, new Shape.Text(), "the log lines, oldest first")
+                        .fails(403, "the session belongs to a published app that you do not" + " own; the 'detail' field says whom to contact")
+                        .fails(404, "the session does not exist or belongs to another user")
                         .by(this::log));
     }
 
@@ -132,7 +132,7 @@ final class SessionResources {
     }
 
     private static Refusal absent(ApiCall apiCall) {
-        return apiCall.refuse(404, "no such session; " + ApiWords.SESSIONS + " lists yours");
+        return apiCall.refuse(404, "session not found; see " + ApiWords.SESSIONS + " for your sessions");
     }
 
     private static boolean isVisible(Session session, ApiCall apiCall) {
@@ -163,7 +163,7 @@ final class SessionResources {
     private Answer start(ApiCall apiCall) throws IOException, InterruptedException {
         if (apiCall.request().proof() == Proof.LOCAL)
             throw apiCall.refuse(
-                    403, "on the node's own socket nobody is a user whose session it could be; send a token");
+                    403, "this request must be made as a user, but requests on the" + " node's local socket have no user; send a token");
         StartRequest wanted = apiCall.body(StartRequest.class);
         SessionKey key = key(wanted.app(), wanted.name(), apiCall, appCatalog);
         SessionRequest request = wanted(key, wanted, apiCall);
@@ -184,14 +184,14 @@ final class SessionResources {
                         apiCall.head(), waiting, ticket(wanted, apiCall).value());
             case Begun.Limited(var excess) -> Problems.limited(apiCall.head(), excess, key, views.current());
             case Begun.Draining() ->
-                Problems.retry(apiCall.head(), 503, "draining", "no new sessions are begun here now", DRAINING_RETRY);
+                Problems.retry(apiCall.head(), 503, "draining", "this server is not accepting new sessions right now", DRAINING_RETRY);
             case Begun.Impossible(var why) ->
                 isUnknown(wanted.node())
                         ? Problems.named(apiCall.head(), 404, "no-such-node", UnknownNames.noNode(views.current()))
                         : Problems.named(apiCall.head(), 409, "impossible", why);
         };
         LOG.info(
-                "session asked for user={} app={} name={} status={} request={}",
+                "session requested user={} app={} name={} status={} request={}",
                 key.owner(),
                 key.app(),
                 key.name(),
@@ -227,7 +227,7 @@ final class SessionResources {
         String ticket = asked.ticket();
         if (ticket == null) return QueueTickets.of(apiCall.head().id());
         return QueueTickets.read(ticket)
-                .orElseThrow(() -> apiCall.refuse(400, "ticket: must be one that was given out by an earlier answer"));
+                .orElseThrow(() -> apiCall.refuse(400, "ticket: must be a queue ticket from an earlier response"));
     }
 
     /// @throws Refusal with 404 for an app that isn't there, or not for the asker
@@ -241,12 +241,10 @@ final class SessionResources {
                     apiCall.head(),
                     409,
                     MachineApp.KIND,
-                    "each user gets a rented machine of this app, and no session: open "
-                            + apiCall.head().scheme() + "://" + apiCall.head().authority() + "/app/" + app
-                            + " in a browser"));
+                    "this app gives each user a cloud machine instead of a session; open " + apiCall.head().scheme() + "://" + apiCall.head().authority() + "/app/" + app + " in a browser"));
         AppCatalog.Entry entry = AppResources.entryFor(apiCall.asker(), app, appCatalog)
                 .orElseThrow(() -> new Refusal(Problems.named(
-                        apiCall.head(), 404, "no-such-app", "no such app; " + ApiWords.APPS + " lists yours")));
+                        apiCall.head(), 404, "no-such-app", "app not found; see " + ApiWords.APPS + " for the apps that you can start")));
         try {
             return new SessionKey(apiCall.asker().user(), entry.app().id(), name);
         } catch (IllegalArgumentException wrong) {
@@ -260,7 +258,7 @@ final class SessionResources {
         End end = reason(apiCall).map(it -> End.Stopped.saying(by, it)).orElseGet(() -> new End.Stopped(by));
         Session now = sessions.stop(session.id(), end).orElseThrow(() -> unheard(session, "stopped", apiCall));
         LOG.info(
-                "session stop asked session={} by={} request={}",
+                "session stop requested session={} by={} request={}",
                 session.id(),
                 by,
                 apiCall.head().id());
@@ -286,7 +284,7 @@ final class SessionResources {
     private Answer extend(ApiCall apiCall) throws InterruptedException {
         Session session = session(apiCall);
         Session now = sessions.extend(session.id(), apiCall.asker().user())
-                .orElseThrow(() -> unheard(session, "kept running", apiCall));
+                .orElseThrow(() -> unheard(session, "extended", apiCall));
         return ApiCall.json(200, info(now, apiCall));
     }
 
@@ -315,7 +313,7 @@ final class SessionResources {
         List<String> owners = readers.get().names();
         throw apiCall.refuse(
                 403,
-                "the log of a published app is for its owners; if something is wrong, tell "
+                "only the owners of a published app can read its log; to report a problem, contact "
                         + (owners.isEmpty() ? "an administrator" : String.join(", ", owners)));
     }
 
@@ -332,6 +330,6 @@ final class SessionResources {
         View view = views.current();
         if (view.session(session.id()).filter(it -> it.state().isLive()).isPresent())
             return new Refusal(UnreachableSessions.toChange(apiCall.head(), session, view, what));
-        return apiCall.refuse(404, "the session is gone; " + ApiWords.SESSIONS + " lists yours");
+        return apiCall.refuse(404, "the session no longer exists; see " + ApiWords.SESSIONS + " for your sessions");
     }
 }

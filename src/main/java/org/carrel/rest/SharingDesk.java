@@ -53,7 +53,7 @@ public final class SharingDesk {
                         .findFirst()
                         .<Offered>map(link ->
                                 new Offered.Link(ShareLinkInfo.of(link).at(portal + "/join?code=" + code.text())))
-                        .orElseGet(() -> new Offered.Refused("the link was ended at once; make another one"));
+                        .orElseGet(() -> new Offered.Refused("the share link was revoked immediately after it was created; create a new link"));
         };
     }
 

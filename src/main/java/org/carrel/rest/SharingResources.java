@@ -24,8 +24,8 @@ final class SharingResources {
     private static final String LINKS = SHARING + "/links";
     private static final String PARTICIPANT = SHARING + "/participants/{user}";
     private static final String REQUESTS = SHARING + "/requests";
-    private static final String ABSENT = "no such session, or not yours";
-    private static final String REFUSED = "refused; the detail says why";
+    private static final String ABSENT = "the session does not exist or belongs to another user";
+    private static final String REFUSED = "the request was refused; the 'detail' field says why";
 
     private final SharingDesk desk;
     private final Views views;
@@ -40,42 +40,42 @@ final class SharingResources {
     List<Route> routes() {
         Shape sharing = new Shape.Record(SharingInfo.class);
         return List.of(
-                Route.get(SHARING, "getSharing", "Who may use a session beside its user")
-                        .answers(200, sharing, "people, links, and administrators who ask")
+                Route.get(SHARING, "getSharing", "List the users that a session is shared with")
+                        .answers(200, sharing, "the participants, the share links and the pending join requests from administrators")
                         .fails(404, ABSENT)
                         .by(apiCall -> ApiCall.json(
                                 200, SharingInfo.of(session(apiCall).sharing()))),
-                Route.delete(SHARING, "endSharing", "Be alone in your session again: all links and stays end")
-                        .answers(200, sharing, "nobody else")
+                Route.delete(SHARING, "endSharing", "Stop sharing your session: revoke all share links and remove all participants")
+                        .answers(200, sharing, "the sharing state, now without participants or links")
                         .fails(404, ABSENT)
                         .fails(409, REFUSED)
                         .by(apiCall -> change(apiCall, new SharingChange.EndAll())),
-                Route.post(LINKS, "makeShareLink", "Invite others into your session by a link, which is told once")
+                Route.post(LINKS, "makeShareLink", "Create a link that invites other users into your session; the link is shown only once")
                         .takes(ShareRequest.class)
-                        .answers(201, new Shape.Record(ShareLinkInfo.class), "the link")
+                        .answers(201, new Shape.Record(ShareLinkInfo.class), "the share link")
                         .fails(404, ABSENT)
                         .fails(409, REFUSED)
                         .by(this::offer),
-                Route.delete(LINKS + "/{link}", "endShareLink", "End a link; who came by it stays")
-                        .answers(200, sharing, "what is left")
+                Route.delete(LINKS + "/{link}", "endShareLink", "Revoke a share link; participants who already joined keep their access")
+                        .answers(200, sharing, "the updated sharing state of the session")
                         .fails(404, ABSENT)
                         .fails(409, REFUSED)
                         .by(apiCall -> change(apiCall, new SharingChange.Withdraw(apiCall.name("link")))),
-                Route.delete(PARTICIPANT, "endStay", "Send somebody away, who then can't come again by the same link")
-                        .answers(200, sharing, "who is left")
+                Route.delete(PARTICIPANT, "endStay", "Remove a participant from a session; the participant cannot rejoin with the same link")
+                        .answers(200, sharing, "the updated sharing state of the session")
                         .fails(404, ABSENT)
                         .fails(409, REFUSED)
                         .by(apiCall -> change(apiCall, new SharingChange.Dismiss(user(apiCall)))),
-                Route.post(REQUESTS, "askToJoin", "Ask a session's user to be let in")
+                Route.post(REQUESTS, "askToJoin", "Ask a session's owner for permission to join the session")
                         .to(Access.ADMIN)
                         .takes(JoinRequestInfo.class)
-                        .answers(200, sharing, "you are among its participants where the app lets administrators in")
+                        .answers(200, sharing, "the sharing state; you are already a participant if the" + " app lets administrators join without approval")
                         .fails(404, ABSENT)
                         .fails(409, REFUSED)
                         .by(this::ask),
-                Route.post(REQUESTS + "/{user}", "answerJoinRequest", "Let an administrator in who asks, or not")
+                Route.post(REQUESTS + "/{user}", "answerJoinRequest", "Accept or decline an administrator's request to join your session")
                         .takes(JoinAnswer.class)
-                        .answers(200, sharing, "who is let in now")
+                        .answers(200, sharing, "the updated sharing state of the session")
                         .fails(404, ABSENT)
                         .fails(409, REFUSED)
                         .by(apiCall -> change(
@@ -127,12 +127,12 @@ final class SharingResources {
 
     private static UserId asker(ApiCall apiCall) {
         if (apiCall.asker().user() instanceof UserId user) return user;
-        throw apiCall.refuse(403, "on the node's own socket nobody is a user whose session it could be; send a token");
+        throw apiCall.refuse(403, "this request must be made as a user, but requests on the" + " node's local socket have no user; send a token");
     }
 
     private static UserId user(ApiCall apiCall) {
         String name = apiCall.name("user");
-        if (!UserId.isWellFormed(name)) throw apiCall.refuse(404, "nobody has that name");
+        if (!UserId.isWellFormed(name)) throw apiCall.refuse(404, "invalid user name");
         return new UserId(name);
     }
 }

@@ -45,17 +45,17 @@ final class TicketResources {
 
     List<Route> routes() {
         return List.of(
-                Route.get(ONE + "/events", "followLine", "Keeps a place in line, for as long as this is read")
-                        .parameter("on", Type.TEXT, "the machine that was chosen")
-                        .parameter("chosen", Type.TEXT, "of the app's choices, such as size=large,r=4.5")
+                Route.get(ONE + "/events", "followLine", "Wait in line for a session; you keep your place while this event stream is open")
+                        .parameter("on", Type.TEXT, "the node that was selected for the session")
+                        .parameter("chosen", Type.TEXT, "the options selected for the app's choices, such as size=large,r=4.5")
                         .answers(
-                                200, new Shape.Stream(), "events named waiting, and over when there is no more to wait")
-                        .fails(404, "no such app, or not for you")
-                        .fails(429, "too many open streams")
+                                200, new Shape.Stream(), "a stream of 'waiting' events, followed by an 'over' event when the wait ends")
+                        .fails(404, "the app does not exist, or you do not have access to it")
+                        .fails(429, "too many event streams are open")
                         .by(this::follow),
-                Route.delete(ONE, "callOff", "Nobody waits for this session any more")
-                        .answers(204, new Shape.Nothing(), "it is begun no more; what was begun is stopped")
-                        .fails(404, "no such app, or not for you")
+                Route.delete(ONE, "callOff", "Cancel a session start and leave the waiting line")
+                        .answers(204, new Shape.Nothing(), "the start was canceled; if the session had already started, it is stopped")
+                        .fails(404, "the app does not exist, or you do not have access to it")
                         .by(this::callOff));
     }
 
@@ -112,7 +112,7 @@ final class TicketResources {
         Ticket ticket = ticket(apiCall);
         starts.callOff(ticket.key(), ticket.id());
         LOG.info(
-                "start called off user={} app={} ticket={}",
+                "session start canceled user={} app={} ticket={}",
                 ticket.key().owner(),
                 ticket.key().app(),
                 ticket.id());
@@ -121,7 +121,7 @@ final class TicketResources {
 
     private Ticket ticket(ApiCall apiCall) {
         RequestId id = QueueTickets.read(apiCall.name("ticket"))
-                .orElseThrow(() -> apiCall.refuse(404, "there is no such ticket"));
+                .orElseThrow(() -> apiCall.refuse(404, "queue ticket not found"));
         return new Ticket(SessionResources.key(apiCall.name("app"), apiCall.name("name"), apiCall, appCatalog), id);
     }
 }

@@ -51,30 +51,30 @@ final class TokenResources {
 
     List<Route> routes() {
         return List.of(
-                Route.get(ApiWords.ME, "me", "Who you are")
-                        .answers(200, new Shape.Record(Me.class), "you")
+                Route.get(ApiWords.ME, "me", "Get the authenticated user")
+                        .answers(200, new Shape.Record(Me.class), "the authenticated user")
                         .by(this::me),
-                Route.post(ApiWords.TOKENS, "makeToken", "Make a token, with name and password (Basic)")
+                Route.post(ApiWords.TOKENS, "makeToken", "Create a token; requires your user name and password (HTTP Basic authentication)")
                         .to(Access.PASSWORD)
                         .takes(TokenRequest.class)
-                        .answers(201, new Shape.Record(TokenAnswer.class), "the token, shown this once")
-                        .fails(409, "the token with this digest was made before")
-                        .fails(429, "too many attempts; Retry-After says when to try again")
+                        .answers(201, new Shape.Record(TokenAnswer.class), "the token, which is shown only once")
+                        .fails(409, "a token with this digest already exists")
+                        .fails(429, "too many password attempts; the Retry-After header says when to try again")
                         .by(this::make),
-                Route.post(ApiWords.SIGNED_TOKENS, "confirmClient", "Let a publishing client act for you, for 365 days")
+                Route.post(ApiWords.SIGNED_TOKENS, "confirmClient", "Authorize a publishing client to act on your behalf for 365 days")
                         .to(Access.PASSWORD)
                         .takes(SignedTokenRequest.class)
-                        .answers(201, new Shape.Record(TokenAnswer.class), "it is among your tokens")
-                        .fails(409, "it was confirmed before")
-                        .fails(429, "too many attempts; Retry-After says when to try again")
+                        .answers(201, new Shape.Record(TokenAnswer.class), "the client was authorized and now appears in your list of tokens")
+                        .fails(409, "the client is already authorized")
+                        .fails(429, "too many password attempts; the Retry-After header says when to try again")
                         .by(this::confirm),
-                Route.get(ApiWords.TOKENS, "listTokens", "Your tokens, without their secrets")
+                Route.get(ApiWords.TOKENS, "listTokens", "List your tokens, without their secret values")
                         .answers(200, new Shape.ListOf(TokenInfo.class), "the tokens")
                         .by(apiCall -> ApiCall.json(
                                 200, new Items<>(tokens.list(apiCall.asker().person())))),
-                Route.delete(ApiWords.TOKENS + "/{id}", "revokeToken", "Revoke a token at once")
-                        .answers(204, new Shape.Nothing(), "it holds no more")
-                        .fails(404, "you have no such token")
+                Route.delete(ApiWords.TOKENS + "/{id}", "revokeToken", "Revoke a token immediately")
+                        .answers(204, new Shape.Nothing(), "the token was revoked")
+                        .fails(404, "the token does not exist or belongs to another user")
                         .by(this::revoke));
     }
 
@@ -112,16 +112,16 @@ final class TokenResources {
         try {
             key = new ClientKey(Objects.requireNonNullElse(client.publicKey(), ""));
         } catch (IllegalArgumentException unfit) {
-            throw apiCall.refuse(400, "publicKey: RSA of 2048 to 4096 bits, in base64url");
+            throw apiCall.refuse(400, "publicKey: must be an RSA key of 2048 to 4096 bits, encoded in base64url");
         }
         TokenAnswer made = tokens.takeSigned(apiCall.asker().person(), digest, key)
-                .orElseThrow(() -> apiCall.refuse(409, "this token was made before; let the command ask again"));
+                .orElseThrow(() -> apiCall.refuse(409, "this token already exists; run the command again to request a new token"));
         return noted(made, apiCall);
     }
 
     private Answer noted(TokenAnswer made, ApiCall apiCall) {
         Principal who = apiCall.asker();
-        LOG.info("token made user={} scopes={} expires={}", who.user(), made.scopes(), made.expires());
+        LOG.info("token created user={} scopes={} expires={}", who.user(), made.scopes(), made.expires());
         audit.note(Entry.of(What.TOKEN_MADE, who.user(), Entry.OK)
                 .with("scopes", String.join(",", made.scopes()))
                 .with("expires", made.expires())
@@ -132,17 +132,17 @@ final class TokenResources {
     /// For a command that asks its user to say yes on a page.
     private TokenAnswer taken(UserId user, Set<Scope> scopes, Duration life, String digest, ApiCall apiCall) {
         return tokens.take(user, scopes, life, wellFormed(digest, apiCall))
-                .orElseThrow(() -> apiCall.refuse(409, "this token was made before; let the command ask again"));
+                .orElseThrow(() -> apiCall.refuse(409, "this token already exists; run the command again to request a new token"));
     }
 
     private static String wellFormed(String digest, ApiCall apiCall) {
-        if (!DIGEST.matcher(digest).matches()) throw apiCall.refuse(400, "digest: SHA-256 of a token, in base64url");
+        if (!DIGEST.matcher(digest).matches()) throw apiCall.refuse(400, "digest: must be the SHA-256 hash of a token, encoded in base64url");
         return digest;
     }
 
     private Answer revoke(ApiCall apiCall) {
         if (!tokens.revoke(apiCall.asker().person(), apiCall.name("id")))
-            throw apiCall.refuse(404, "you have no such token");
+            throw apiCall.refuse(404, "token not found among your tokens");
         LOG.info("token revoked user={}", apiCall.asker().user());
         audit.note(Entry.of(What.TOKEN_REVOKED, apiCall.asker().user(), Entry.OK)
                 .with("token", apiCall.name("id"))
@@ -153,13 +153,13 @@ final class TokenResources {
     private Set<Scope> scopes(List<String> words, Principal who, ApiCall apiCall) {
         List<String> mine = new ArrayList<>();
         for (Scope scope : Scope.values()) if (who.may(scope)) mine.add(scope.word());
-        if (words.isEmpty()) throw apiCall.refuse(400, "scopes: at least one of " + String.join(", ", mine));
+        if (words.isEmpty()) throw apiCall.refuse(400, "scopes: must contain at least one of " + String.join(", ", mine));
         EnumSet<Scope> scopes = EnumSet.noneOf(Scope.class);
         for (String word : words) {
             Scope scope = Optional.ofNullable(word)
                     .flatMap(Scope::of)
                     .filter(it -> it == Scope.PUBLISH || who.may(it))
-                    .orElseThrow(() -> apiCall.refuse(400, "scopes: may hold " + String.join(", ", mine)));
+                    .orElseThrow(() -> apiCall.refuse(400, "scopes: must contain only scopes that you have: " + String.join(", ", mine)));
             scopes.add(scope);
         }
         if (scopes.contains(Scope.PUBLISH)) requirePublisher(apiCall);

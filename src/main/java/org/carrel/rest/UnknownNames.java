@@ -21,14 +21,13 @@ final class UnknownNames {
     /// a sentence with the names there are
     static String noNode(View view) {
         List<String> names = nodes(view).map(NodeName::value).sorted().toList();
-        return "no such node; there "
-                + (names.size() == 1 ? "is " : "are ")
+        return "node not found; known nodes: "
                 + names.stream().limit(NAMES_MOST).collect(Collectors.joining(", "))
                 + (names.size() > NAMES_MOST ? " and " + (names.size() - NAMES_MOST) + " more" : "");
     }
 
     static Refusal noUser(ApiCall apiCall, Owner user) {
-        return apiCall.refuse(404, "no such user: nobody signs in as " + user);
+        return apiCall.refuse(404, "user not found: " + user);
     }
 
     private static Stream<NodeName> nodes(View view) {

@@ -18,25 +18,23 @@ final class UnreachableSessions {
                 head,
                 503,
                 "holder-silent",
-                "this session is on " + silence(session, view) + "; wait for it, or start anew on another machine"
-                        + " (\"elsewhere\": true)");
+                "this session runs on " + silence(session, view) + "; wait for that server to come back, or start a new" + " session on another server (\"elsewhere\": true)");
     }
 
     /// Who wants to change it.
-    /// @param what as in "it can't be stopped"
+    /// @param what as in "the session cannot be stopped"
     static Answer.Whole toChange(RequestHead head, Session session, View view, String what) {
         return Problems.named(
                 head,
                 503,
                 "unreachable",
-                "it can't be " + what + " now: it is on " + silence(session, view)
-                        + "; try again when that machine is back, or start the app anew elsewhere");
+                "the session cannot be " + what + " because it runs on " + silence(session, view) + "; try again when that server is back, or start the app on another server");
     }
 
     private static String silence(Session session, View view) {
         Optional<Instant> since = view.silentSince(session);
         return session.node() + ", which "
-                + since.map(it -> "hasn't answered since " + it.truncatedTo(ChronoUnit.SECONDS))
-                        .orElse("doesn't answer");
+                + since.map(it -> "has not responded since " + it.truncatedTo(ChronoUnit.SECONDS))
+                        .orElse("is not responding");
     }
 }

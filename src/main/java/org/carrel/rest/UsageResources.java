@@ -33,16 +33,16 @@ final class UsageResources {
     }
 
     List<Route> routes() {
-        return List.of(Route.get(ApiWords.USAGE, "usage", "Who used what: hours, CPU, memory, money")
-                .parameter("by", Type.TEXT, "user (the default), group, app, place or all")
-                .parameter("from", Type.TEXT, "first day, such as 2026-12-01; else the first of this month")
-                .parameter("to", Type.TEXT, "last day, included; else today")
-                .parameter("step", Type.TEXT, "none (the default), hour, day, week or month: a line for each")
-                .parameter("user", Type.TEXT, "of this user only; who is no administrator sees only their own")
-                .parameter("app", Type.TEXT, "of this app only, or of this pool")
-                .parameter("machines", Type.YES_OR_NO, "of rented machines instead of sessions; administrators only")
-                .answers(200, new Shape.Record(UsageInfo.class), "the sums")
-                .fails(503, "the database of the ledger doesn't answer")
+        return List.of(Route.get(ApiWords.USAGE, "usage", "Get a usage report with hours, CPU, memory and cost")
+                .parameter("by", Type.TEXT, "how to group the report: user (the default), group, app, place or all")
+                .parameter("from", Type.TEXT, "the first day of the report, such as 2026-12-01; default: the first day of this month")
+                .parameter("to", Type.TEXT, "the last day of the report, inclusive; default: today")
+                .parameter("step", Type.TEXT, "split the report into one row per period: none (the default), hour, day, week or month")
+                .parameter("user", Type.TEXT, "report only this user's usage; users who are not administrators see only their own usage")
+                .parameter("app", Type.TEXT, "report only the usage of this app or pool")
+                .parameter("machines", Type.YES_OR_NO, "report the usage of cloud machines instead of sessions (administrators only)")
+                .answers(200, new Shape.Record(UsageInfo.class), "the usage totals")
+                .fails(503, "the database of the usage ledger is not responding")
                 .by(this::report));
     }
 
@@ -52,17 +52,17 @@ final class UsageResources {
         LocalDate today = LocalDate.ofInstant(desk.time().instant(), desk.zone());
         LocalDate last = apiCall.day("to").orElse(today);
         LocalDate first = apiCall.day("from").orElse(last.withDayOfMonth(1));
-        if (last.isBefore(first)) throw apiCall.refuse(400, "to: is before from, " + first);
+        if (last.isBefore(first)) throw apiCall.refuse(400, "to: must not be earlier than the from date, " + first);
         List<Instant> edges = step.edges(first, last, desk.zone());
         if (edges.size() > UsageQuery.EDGES_MOST)
-            throw apiCall.refuse(400, "step: that would be more than 1000 parts; take a longer step, or fewer days");
+            throw apiCall.refuse(400, "step: the report would have more than 1000 periods;" + " use a longer step or a shorter date range");
         boolean machines = apiCall.flag("machines");
-        if (machines && !apiCall.asker().isAdmin()) throw apiCall.refuse(403, "machines: only administrators see them");
+        if (machines && !apiCall.asker().isAdmin()) throw apiCall.refuse(403, "machines: only administrators can view the usage of cloud machines");
         UsageQuery usageQuery = new UsageQuery(by, edges, machines, user(apiCall), apiCall.value("app", AppId::new));
         try {
             return ApiCall.json(200, info(usageQuery, desk.reports().report(usageQuery)));
         } catch (IOException away) {
-            throw apiCall.refuse(503, away.getMessage() + "; nothing is lost, try again when it is back");
+            throw apiCall.refuse(503, away.getMessage() + "; no usage data is lost, so try again when the database is available");
         }
     }
 
@@ -71,7 +71,7 @@ final class UsageResources {
         Owner asker = apiCall.asker().user();
         if (apiCall.asker().isAdmin()) return wanted;
         if (wanted.filter(user -> !user.equals(asker)).isPresent())
-            throw apiCall.refuse(403, "user: only administrators see what others used");
+            throw apiCall.refuse(403, "user: only administrators can view the usage of other users");
         return Optional.of(asker);
     }
 

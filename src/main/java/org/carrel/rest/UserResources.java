@@ -55,20 +55,20 @@ final class UserResources {
 
     List<Route> routes() {
         return List.of(
-                Route.get(ApiWords.USERS, "listUsers", "Everybody who may sign in, or was shut out")
+                Route.get(ApiWords.USERS, "listUsers", "List all users, including disabled users")
                         .to(Access.ADMIN)
-                        .answers(200, new Shape.ListOf(UserInfo.class), "by name")
+                        .answers(200, new Shape.ListOf(UserInfo.class), "the users, sorted by name")
                         .by(_ -> ApiCall.json(200, new Items<>(list()))),
-                Route.post(ApiWords.USERS, "addUser", "Add a user, with a password or a link to choose one")
+                Route.post(ApiWords.USERS, "addUser", "Add a user, either with a password or with an invitation link to set a password")
                         .to(Access.ADMIN_PASSWORD)
                         .takes(NewUserRequest.class)
-                        .answers(201, new Shape.Record(UserInvitation.class), "the user, known on all nodes")
-                        .fails(409, "there is one of that name, or there can't be")
+                        .answers(201, new Shape.Record(UserInvitation.class), "the new user, who is available on all nodes")
+                        .fails(409, "a user with this name already exists, or the user cannot be added")
                         .by(this::add),
-                change("groups", "setGroups", "Into groups, and out of them")
+                change("groups", "setGroups", "Add a user to groups or remove the user from groups")
                         .takes(GroupsRequest.class)
                         .by(call -> changed(call, this::regroup)),
-                change("password", "setPassword", "Another password; who is signed in by the old one is out")
+                change("password", "setPassword", "Set a user's password and sign out all browsers that used the old password")
                         .takes(PasswordRequest.class)
                         .by(call -> changed(
                                 call,
@@ -80,47 +80,47 @@ final class UserResources {
                                                         user,
                                                         it.body(PasswordRequest.class)
                                                                 .password())))),
-                change("disable", "disableUser", "Nobody is let in as this user any more; sessions run on")
+                change("disable", "disableUser", "Disable a user: the user can no longer sign in, but their sessions keep running")
                         .by(call -> changed(call, (user, _) -> users.desk().disable(user))),
-                change("enable", "enableUser", "Let this user in again")
+                change("enable", "enableUser", "Enable a disabled user")
                         .by(call -> changed(call, (user, _) -> users.desk().enable(user))),
-                Route.post(ONE + "/sign-out", "signOutUser", "End all sign-ins of this user in browsers")
+                Route.post(ONE + "/sign-out", "signOutUser", "Sign a user out of all browsers")
                         .to(Access.ADMIN_PASSWORD)
-                        .answers(204, new Shape.Nothing(), "they must sign in anew; tokens and sessions stay")
-                        .fails(404, "no such user")
+                        .answers(204, new Shape.Nothing(), "the user must sign in again; their tokens and sessions are not affected")
+                        .fails(404, "the user does not exist")
                         .by(this::signOut),
-                Route.post(ONE + "/invitation", "inviteUser", "A link by which this user chooses a password")
+                Route.post(ONE + "/invitation", "inviteUser", "Create an invitation link that lets a user set a password")
                         .to(Access.ADMIN_PASSWORD)
-                        .answers(200, new Shape.Record(UserInvitation.class), "the link, shown this once")
-                        .fails(404, "no such user, or a users file names them")
-                        .fails(409, "the user signs in elsewhere")
+                        .answers(200, new Shape.Record(UserInvitation.class), "the invitation link, which is shown only once")
+                        .fails(404, "the user does not exist or is defined in a users file")
+                        .fails(409, "the user signs in through an identity provider and has no password in Carrel")
                         .by(this::invite),
-                Route.delete(ONE, "removeUser", "Remove a user; files stay, sessions run on")
+                Route.delete(ONE, "removeUser", "Remove a user; their files are kept and their sessions keep running")
                         .to(Access.ADMIN_PASSWORD)
-                        .answers(204, new Shape.Nothing(), "nobody is let in by that name")
-                        .fails(404, "no such user, or a users file names them")
-                        .fails(409, "it can't be done now; the detail says why")
+                        .answers(204, new Shape.Nothing(), "the user was removed and can no longer sign in")
+                        .fails(404, "the user does not exist or is defined in a users file")
+                        .fails(409, "the user cannot be removed right now; the 'detail' field says why")
                         .by(this::remove),
-                Route.post(ApiWords.OPEN_INVITATIONS, "inviteMany", "A link by which a class becomes users")
+                Route.post(ApiWords.OPEN_INVITATIONS, "inviteMany", "Create an invitation link that lets the members of a class create their own accounts")
                         .to(Access.ADMIN_PASSWORD)
                         .takes(OpenInvitationRequest.class)
-                        .answers(201, new Shape.Record(OpenInvitation.class), "the link, shown this once")
+                        .answers(201, new Shape.Record(OpenInvitation.class), "the invitation link, which is shown only once")
                         .by(this::inviteMany),
                 Route.delete(
                                 ApiWords.OPEN_INVITATIONS + "/{group}",
                                 "endInvitations",
-                                "End the links by which a class becomes users")
+                                "Revoke the class invitation links of a group")
                         .to(Access.ADMIN_PASSWORD)
-                        .answers(204, new Shape.Nothing(), "those that were made until now let nobody in any more")
+                        .answers(204, new Shape.Nothing(), "all existing invitation links of the group are no longer valid")
                         .by(this::endInvitations));
     }
 
     private static Route.Builder change(String verb, String id, String summary) {
         return Route.post(ONE + "/" + verb, id, summary)
                 .to(Access.ADMIN_PASSWORD)
-                .answers(200, new Shape.Record(UserInfo.class), "the user as they are now")
-                .fails(404, "no such user, or a users file names them")
-                .fails(409, "it can't be done; the detail says why");
+                .answers(200, new Shape.Record(UserInfo.class), "the updated user")
+                .fails(404, "the user does not exist or is defined in a users file")
+                .fails(409, "the user cannot be changed; the 'detail' field says why");
     }
 
     private List<UserInfo> list() {
@@ -172,7 +172,7 @@ final class UserResources {
     private Answer signOut(ApiCall apiCall) throws IOException {
         UserId user = user(apiCall, apiCall.name("user"));
         if (users.desk().user(user).isEmpty() && users.file().find(user).isEmpty())
-            throw apiCall.refuse(404, "there is no user " + user + "; GET " + ApiWords.USERS + " lists all");
+            throw apiCall.refuse(404, "user not found: " + user + "; see GET " + ApiWords.USERS + " for all users");
         users.signOuts().everywhere(user, apiCall.head());
         audit.note(Entry.of(What.SIGN_OUT, apiCall.asker().user(), Entry.OK)
                 .with("user", user)
@@ -185,7 +185,7 @@ final class UserResources {
         RegisteredUser user = users.desk().user(name).orElseThrow(() -> unknown(apiCall));
         if (!users.desk().mayHavePassword(user))
             throw apiCall.refuse(
-                    409, name + " signs in by " + user.subject().get().provider() + " and has no password here");
+                    409, name + " signs in through " + user.subject().get().provider() + " and has no password in Carrel");
         note(apiCall, What.USER_INVITED, name, user.groups());
         return ApiCall.json(200, invited(apiCall, user));
     }
@@ -241,19 +241,19 @@ final class UserResources {
     }
 
     private static Refusal unknown(ApiCall apiCall) {
-        return apiCall.refuse(404, "there is no such user here; one of the users file is changed in that file");
+        return apiCall.refuse(404, "user not found in the user registry; if the user is" + " defined in the users file, edit that file instead");
     }
 
     static UserId user(ApiCall apiCall, String name) {
         if (!UserId.isWellFormed(name))
-            throw apiCall.refuse(400, "user: 1 to 64 of a-z 0-9 _ . @ -, first a letter or _");
+            throw apiCall.refuse(400, "user: must be 1 to 64 characters (a-z 0-9 _ . @ -) and start with a letter or _");
         return new UserId(name);
     }
 
     static Set<String> groups(ApiCall apiCall, List<String> names) {
         if (names.size() > RegisteredUser.GROUPS_MOST
                 || !names.stream().allMatch(it -> it != null && it.matches("[a-zA-Z0-9_][a-zA-Z0-9_.@-]{0,63}")))
-            throw apiCall.refuse(400, "groups: up to 64, each of letters, digits and _ . @ -");
+            throw apiCall.refuse(400, "groups: must be at most 64 group names, each containing only letters, digits and _ . @ -");
         return Set.copyOf(names);
     }
 

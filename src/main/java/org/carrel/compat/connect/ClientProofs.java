@@ -25,8 +25,8 @@ record ClientProofs(Publishing publishing, SignedTokens tokens, InstantSource wa
     static final Duration SKEW_MOST = Duration.ofMinutes(5);
 
     private static final String TOKEN = "X-Auth-Token";
-    private static final String NEW_KEY = "make one on your account page, or with: carrel token --scope publish";
-    private static final String ANEW = "remove this server's account in your client, and add it again";
+    private static final String NEW_KEY = "create an API key on your account page, or with: carrel token --scope publish";
+    private static final String ANEW = "remove this server's account from your publishing client and add the account again";
 
     /// A client and no browser, whether or not its proof holds.
     static boolean areOffered(Request request) {
@@ -47,7 +47,7 @@ record ClientProofs(Publishing publishing, SignedTokens tokens, InstantSource wa
         Optional<String> signed = signedToken(request);
         Principal who = signed.isPresent() ? signer(request.head(), signed.get()) : keyHolder(request);
         publishing.requirePublisher(who);
-        if (!who.may(Scope.PUBLISH)) throw new PublishRefusal(403, "this token isn't for publishing; " + NEW_KEY);
+        if (!who.may(Scope.PUBLISH)) throw new PublishRefusal(403, "this token does not have the publish scope; " + NEW_KEY);
         return who;
     }
 
@@ -56,7 +56,7 @@ record ClientProofs(Publishing publishing, SignedTokens tokens, InstantSource wa
     }
 
     private static Principal keyHolder(Request request) throws PublishRefusal {
-        String why = areOffered(request) ? "the key is unknown, revoked or expired; " : "a key is needed; ";
+        String why = areOffered(request) ? "the API key is unknown, revoked or expired; " : "an API key is required; ";
         return request.principal()
                 .filter(_ -> request.proof() == Proof.TOKEN)
                 .orElseThrow(() -> new PublishRefusal(401, why + NEW_KEY));
@@ -65,7 +65,7 @@ record ClientProofs(Publishing publishing, SignedTokens tokens, InstantSource wa
     private Principal signer(RequestHead head, String token) throws PublishRefusal {
         return switch (tokens.claimOf(token)) {
             case Claim.Unknown() ->
-                throw new PublishRefusal(401, "this client's token isn't confirmed, or has expired; " + ANEW);
+                throw new PublishRefusal(401, "this client's token has not been confirmed or has expired; " + ANEW);
             case Claim.Ended() -> throw new PublishRefusal(401, "this client's token was revoked; " + ANEW);
             case Claim.Confirmed(var who, var key) -> {
                 requireSigned(head, key);
@@ -81,13 +81,12 @@ record ClientProofs(Publishing publishing, SignedTokens tokens, InstantSource wa
         String signed = String.join("\n", head.method(), head.path(), date, checksum.orElse(""));
         String signature = head.header("X-Auth-Signature").orElse("");
         if (checksum.isEmpty() || !key.hasSigned(signed.getBytes(StandardCharsets.UTF_8), signature))
-            throw new PublishRefusal(401, "the request isn't signed with this token's key; " + ANEW);
+            throw new PublishRefusal(401, "the request signature does not match this token's key; " + ANEW);
         // at a 401 R would wait in silence
         if (!isRecent(date))
             throw new PublishRefusal(
                     403,
-                    "your computer's clock and the server's differ by more than " + SKEW_MOST.toMinutes()
-                            + " minutes; set yours, or tell an administrator");
+                    "your computer's clock differs from the server's clock by more than " + SKEW_MOST.toMinutes() + " minutes; correct your clock, or contact an administrator");
     }
 
     private boolean isRecent(String date) {

@@ -53,7 +53,7 @@ record ConnectCall(Request request, Principal who, MatchResult path) {
             return Json.readTree(bytes);
         } catch (IOException malformed) {
             // nothing of it is repeated: it may hold secrets
-            throw new PublishRefusal(400, "the body is no JSON");
+            throw new PublishRefusal(400, "the request body is not valid JSON");
         }
     }
 
@@ -72,7 +72,7 @@ record ConnectCall(Request request, Principal who, MatchResult path) {
     /// @return empty where it is missing or null; a number counts as its text
     static String text(JsonNode object, String field) throws PublishRefusal {
         JsonNode value = object.path(field);
-        if (value.isContainerNode()) throw new PublishRefusal(400, field + ": must be a text");
+        if (value.isContainerNode()) throw new PublishRefusal(400, field + ": must be a string");
         return value.asText("");
     }
 }

@@ -26,11 +26,11 @@ record ContentAddress(Publishing publishing, ClientProofs proofs) {
     Answer.Whole answer(Request request) throws PublishRefusal {
         Matcher path = PATH.matcher(request.head().path());
         if (!path.matches() || !request.head().method().matches("GET|HEAD"))
-            throw new PublishRefusal(405, "this address only leads to the app");
+            throw new PublishRefusal(405, "this URL only redirects to the app and supports no other requests");
         boolean isClient = ClientProofs.areOffered(request);
         PublishedApp app = isClient
                 ? publishing.find(proofs.publisher(request), path.group(1))
-                : publishing.byGuid(path.group(1)).orElseThrow(() -> new PublishRefusal(404, "there is no such app"));
+                : publishing.byGuid(path.group(1)).orElseThrow(() -> new PublishRefusal(404, "app not found"));
         Optional<AppVersion> preview = preview(app, path);
         String start =
                 "/app/" + app.app() + preview.map(it -> "/" + it.previewName()).orElse("");
@@ -38,7 +38,7 @@ record ContentAddress(Publishing publishing, ClientProofs proofs) {
         if (!isClient) return Answer.redirect(302, query.isEmpty() ? start : start + "?" + query);
         AppVersion built = preview.or(app.history()::live)
                 .filter(it -> it.release().isPresent())
-                .orElseThrow(() -> new PublishRefusal(503, "it hasn't started; the log of its deploy says why"));
+                .orElseThrow(() -> new PublishRefusal(503, "the app has not started; see the deployment log for the cause"));
         return ConnectAnswers.ok(object().put("version", built.number()).put("start", start));
     }
 
@@ -46,6 +46,6 @@ record ContentAddress(Publishing publishing, ClientProofs proofs) {
         if (path.group(2) == null) return Optional.empty();
         return Optional.of(app.history()
                 .version(Integer.parseInt(path.group(2)))
-                .orElseThrow(() -> new PublishRefusal(404, "the app has no such version")));
+                .orElseThrow(() -> new PublishRefusal(404, "app version not found")));
     }
 }

@@ -47,8 +47,7 @@ record DeployCalls(Publishing publishing) {
         } catch (BodyTooLarge tooLarge) {
             throw new PublishRefusal(
                     413,
-                    "the upload is larger than the " + (most >> 20) + " MiB that this server takes;"
-                            + " leave files out, or ask an administrator to raise publishing.size");
+                    "the upload is larger than this server's limit of " + (most >> 20) + " MiB; leave some files out, or ask an administrator to raise publishing.size");
         }
     }
 

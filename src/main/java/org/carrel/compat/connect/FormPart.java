@@ -74,8 +74,8 @@ final class FormPart extends InputStream {
     private String head() throws IOException {
         StringBuilder head = new StringBuilder();
         while (head.indexOf("\r\n\r\n", Math.max(0, head.length() - 4)) < 0) {
-            if ("--".contentEquals(head)) throw new UnsoundBody("the form has no part named " + name);
-            if (head.length() == HEAD_MOST) throw new UnsoundBody("a part of the form has too long a head");
+            if ("--".contentEquals(head)) throw new UnsoundBody("the multipart form has no part named " + name);
+            if (head.length() == HEAD_MOST) throw new UnsoundBody("the headers of a part in the multipart form are too long");
             hold(1);
             head.append((char) (held[from++] & 0xff));
         }
@@ -101,7 +101,7 @@ final class FormPart extends InputStream {
         from = 0;
         while (to < least) {
             int read = form.read(held, to, HELD - to);
-            if (read < 0) throw new UnsoundBody("the form breaks off; upload it again");
+            if (read < 0) throw new UnsoundBody("the multipart form is truncated; try the upload again");
             to += read;
         }
     }

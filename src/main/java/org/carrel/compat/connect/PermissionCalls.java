@@ -71,7 +71,7 @@ record PermissionCalls(Publishing publishing) {
     Answer.Whole withdraw(ConnectCall call) throws PublishRefusal, InterruptedException {
         PublishedApp app = publishing.find(call.who(), call.subject());
         List<Grant> left = without(app, call.path().group(2)).toList();
-        if (left.size() == grants(app).count()) throw new PublishRefusal(404, "the app has no such permission");
+        if (left.size() == grants(app).count()) throw new PublishRefusal(404, "permission not found for this app");
         permit(call, app, left);
         return ok(object());
     }
@@ -80,7 +80,7 @@ record PermissionCalls(Publishing publishing) {
         for (Level level : Level.values())
             if (level.type.equals(text(body, "principal_type")) && level.role.equals(text(body, "role")))
                 return new Grant(level, text(body, "principal_guid"));
-        throw new PublishRefusal(400, "principal_type and role: a user is a viewer or an owner, a group a viewer");
+        throw new PublishRefusal(400, "principal_type and role: the role must be viewer or" + " owner for a user, and viewer for a group");
     }
 
     private static Stream<Grant> without(PublishedApp app, String id) {

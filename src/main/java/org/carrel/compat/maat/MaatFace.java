@@ -71,13 +71,13 @@ public final class MaatFace implements Handler {
         InetAddress from = request.head().remote();
         if (!from.isLoopbackAddress() && !rules.mayAsk().test(from)) {
             strangers.increment();
-            sayNow("maat refused a stranger from={} refused={}", from.getHostAddress(), strangers.sum());
-            return Answer.text(403, "403: this address isn't in faces.maat.from\n");
+            sayNow("maat request refused, address not allowed from={} refused={}", from.getHostAddress(), strangers.sum());
+            return Answer.text(403, "403: your IP address is not listed in the faces.maat.from setting\n");
         }
         if (isHasty()) {
             hasty.increment();
-            sayNow("maat is asked too often from={} refused={}", from.getHostAddress(), hasty.sum());
-            return Answer.text(429, "429: more than " + PER_SECOND + " requests in a second\n")
+            sayNow("maat request refused, rate limit exceeded from={} refused={}", from.getHostAddress(), hasty.sum());
+            return Answer.text(429, "429: rate limit exceeded; the limit is " + PER_SECOND + " requests per second\n")
                     .with("Retry-After", "1");
         }
         String method = request.head().method();
@@ -90,7 +90,7 @@ public final class MaatFace implements Handler {
             case "/v1/data" -> data();
             default -> {
                 Matcher fresh = NEW.matcher(path);
-                if (!fresh.matches()) yield Answer.text(404, "404: no such path; see docs/guide/maat.md\n");
+                if (!fresh.matches()) yield Answer.text(404, "404: path not found; see docs/guide/maat.md\n");
                 // it would register
                 if (!get) yield wrongMethod("GET");
                 yield register(fresh.group(1), fresh.group(2), fresh.group(3) == null ? "0" : fresh.group(3));
@@ -102,7 +102,7 @@ public final class MaatFace implements Handler {
     private record Info(String process_name, String version) {}
 
     private static Answer wrongMethod(String allowed) {
-        return Answer.text(405, "405: only " + allowed + "\n").with("Allow", allowed);
+        return Answer.text(405, "405: method not allowed; use " + allowed + "\n").with("Allow", allowed);
     }
 
     private Answer data() throws IOException {
@@ -125,11 +125,11 @@ public final class MaatFace implements Handler {
             // a plus is a plus in a path
             user = URLDecoder.decode(encoded.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException malformed) {
-            return Answer.text(400, "400: the user's name is badly encoded\n");
+            return Answer.text(400, "400: the user name has invalid URL encoding\n");
         }
         if (user.length() > NAME_MOST || !user.codePoints().allMatch(MaatFace::isOfName))
             return Answer.text(
-                    400, "400: a user's name has at most " + NAME_MOST + " characters, none of them a control\n");
+                    400, "400: the user name must be at most " + NAME_MOST + " characters long and contain no control characters\n");
         boolean forced = number(force) > 0;
         ProcessSnapshots.Look look = processSnapshots.look();
         PendingUsers.Answer answer;
@@ -137,7 +137,7 @@ public final class MaatFace implements Handler {
             answer = pendingUsers.ask(user, number(known), forced, look.created(), time.instant());
         }
         Objects.requireNonNull(asked.get(answer)).increment();
-        log.info("maat request user=\"{}\" known={} forced={} answer={}", user, number(known), forced, answer);
+        log.info("maat request handled user=\"{}\" known={} forced={} answer={}", user, number(known), forced, answer);
         return Answer.json(200, Json.bytes(answer == PendingUsers.Answer.GRANTED))
                 .with("Cache-Control", "no-store");
     }

@@ -27,8 +27,8 @@ final class PendingUsers {
     /// @param life             of a request
     record Rules(int processesPerUser, Duration life) {
         Rules {
-            require(processesPerUser >= 1 && processesPerUser <= 1_000, "processes per user: " + processesPerUser);
-            require(life.isPositive(), "requests must live for some time");
+            require(processesPerUser >= 1 && processesPerUser <= 1_000, "processes per user must be from 1 to 1000, not " + processesPerUser);
+            require(life.isPositive(), "the lifetime of a request must be positive");
         }
     }
 

@@ -52,14 +52,14 @@ public final class PiClusterFace implements Handler {
     public Answer answer(Request request) throws IOException {
         Optional<Principal> who = request.principal();
         if (who.isEmpty())
-            return no(401, "send a token with the scope nodes: Authorization: Bearer …")
+            return no(401, "authentication required; send a token with the scope" + " \"nodes\" in the header Authorization: Bearer …")
                     .with("WWW-Authenticate", "Bearer realm=\"carrel\"");
-        if (!who.get().may(Scope.NODES)) return no(403, "this needs the scope nodes");
+        if (!who.get().may(Scope.NODES)) return no(403, "permission denied: the token does not have the scope \"nodes\"");
         String path = request.head().path();
         return switch (request.head().method()) {
             case "GET", "HEAD" -> shown(path);
             case "PUT" -> changed(request, who.get(), path);
-            default -> no(405, "this knows GET and PUT").with("Allow", "GET, HEAD, PUT");
+            default -> no(405, "method not allowed; use GET or PUT").with("Allow", "GET, HEAD, PUT");
         };
     }
 
@@ -77,7 +77,7 @@ public final class PiClusterFace implements Handler {
                     .filter(node -> node.services().contains(service.get()))
                     .map(node -> new Working(node.ip(), node.services()))
                     .toList());
-        return no(404, "there is nothing here");
+        return no(404, "resource not found");
     }
 
     private record Working(String ip, List<String> services) {}
@@ -85,15 +85,15 @@ public final class PiClusterFace implements Handler {
     private Answer changed(Request request, Principal by, String path) throws IOException {
         Optional<String> added = service(path, ADD);
         Optional<String> service = added.or(() -> service(path, REMOVE));
-        if (service.isEmpty()) return no(404, "there is nothing here");
+        if (service.isEmpty()) return no(404, "resource not found");
         // a page of another site can't make a browser send a token
-        if (request.proof() == Proof.COOKIE) return no(403, "this needs a token; a cookie isn't enough");
+        if (request.proof() == Proof.COOKIE) return no(403, "this request requires a token; a browser cookie is not accepted");
         String key = NodeTable.WORKS + service.get();
         Metadata.Change change =
                 added.isPresent() ? Metadata.Change.set(key, NodeTable.ON) : Metadata.Change.remove(key);
         try {
             Metadata now = metadata.change(change);
-            log.info("node works service={} on={} by={}", service.get(), added.isPresent(), by.user());
+            log.info("service assignment of node changed service={} on={} by={}", service.get(), added.isPresent(), by.user());
             audit.note(Entry.of(What.NODE_METADATA, by.user(), Entry.OK)
                     .with("node", nodes.own())
                     .with(added.isPresent() ? "set" : "removed", key)

@@ -116,12 +116,12 @@ public final class MachineGate implements Admission, Machines, AutoCloseable {
             if (machine.web().isEmpty()) return new Verdict.Booting();
             URI address = machine.web().get();
             InetSocketAddress web = new InetSocketAddress(address.getHost(), port(address));
-            if (web.isUnresolved()) return new Verdict.Unreachable("its machine has no address: " + web);
+            if (web.isUnresolved()) return new Verdict.Unreachable("could not resolve the address of the cloud machine: " + web);
             beginLookout();
             return new Verdict.Open(
                     new Carrier.Rented(web), rules, List.of(), new MachineLease(accessRequest.session(), machine));
         } catch (IOException silent) {
-            return new Verdict.Unreachable("nobody says whose it is: " + silent.getMessage());
+            return new Verdict.Unreachable("could not look up the owner of the cloud machine: " + silent.getMessage());
         }
     }
 
@@ -169,7 +169,7 @@ public final class MachineGate implements Admission, Machines, AutoCloseable {
     private Seen look() throws IOException, InterruptedException {
         long came = System.nanoTime();
         if (turn.getQueueLength() >= WAITING_MOST || !turn.tryAcquire(PATIENCE.toMillis(), TimeUnit.MILLISECONDS))
-            throw new IOException("they take long to answer");
+            throw new IOException("timed out waiting for the nodes that manage the pools");
         try {
             Seen now = seen;
             return now.at() - came > 0 ? now : askUnlessSilent();
@@ -179,7 +179,7 @@ public final class MachineGate implements Admission, Machines, AutoCloseable {
     }
 
     private Seen askUnlessSilent() throws IOException, InterruptedException {
-        if (System.nanoTime() - silentSince < LET_BE) throw new IOException("they were silent just now");
+        if (System.nanoTime() - silentSince < LET_BE) throw new IOException("the nodes that manage the pools did not respond to the last request");
         try {
             seen = ask(seen);
             return seen;
@@ -248,7 +248,7 @@ public final class MachineGate implements Admission, Machines, AutoCloseable {
                     look();
                     failing = false;
                 } catch (IOException | RuntimeException silent) {
-                    if (!failing) log.warn("nobody says whose machines are cause=\"{}\"", silent.toString());
+                    if (!failing) log.warn("could not look up the owners of cloud machines cause=\"{}\"", silent.toString());
                     failing = true;
                 }
             }

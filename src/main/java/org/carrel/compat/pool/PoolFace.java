@@ -76,7 +76,7 @@ public final class PoolFace implements Handler {
             if (name.isEmpty()) return Optional.empty();
             return Optional.of(UserId.ofClient(name.get())
                     .orElseThrow(() -> new Refused(
-                            400, "userId: 1 to 64 of a-z 0-9 _ . @ -, not beginning with . @ or - (no capitals)")));
+                            400, "userId: must be 1 to 64 characters (a-z 0-9 _ . @ -," + " no capitals) and must not start with . @ or -")));
         }
     }
 
@@ -84,7 +84,7 @@ public final class PoolFace implements Handler {
     public Answer answer(Request request) throws IOException, InterruptedException {
         try {
             if (!request.head().method().equals("POST"))
-                return no(405, "this knows POST").with("Allow", "POST");
+                return no(405, "method not allowed; use POST").with("Allow", "POST");
             return json(answer(request, mayAsk(request)));
         } catch (Refused refused) {
             return no(refused.status, String.valueOf(refused.getMessage()));
@@ -97,7 +97,7 @@ public final class PoolFace implements Handler {
     private static Principal mayAsk(Request request) throws Refused {
         return request.principal()
                 .filter(who -> who.may(Scope.POOL) && request.proof() != Proof.COOKIE)
-                .orElseThrow(() -> new Refused(403, "send a token with the scope pool: Authorization: carrel_…"));
+                .orElseThrow(() -> new Refused(403, "authentication required; send a token with the scope" + " \"pool\" in the header Authorization: carrel_…"));
     }
 
     private Map<String, Object> answer(Request request, Principal by)
@@ -112,25 +112,25 @@ public final class PoolFace implements Handler {
                             asked,
                             asked.text("purpose")
                                     .orElseThrow(() -> new Refused(
-                                            400, "purpose: is missing; it is that of a pool, or its name")));
+                                            400, "purpose: is required; specify the purpose or the name of a pool")));
                 case "GET_STATUS" -> status(asked);
                 case "DELETE" -> delete(asked);
                 default -> throw new Refused(400, "command: must be REQUEST_RSTUDIO, REQUEST, GET_STATUS or DELETE");
             };
         } catch (IOException silent) {
-            log.warn("pools are silent request={} cause=\"{}\"", request.head().id(), silent.getMessage());
-            throw new Refused(503, "who manages the pools doesn't answer; try again in a moment");
+            log.warn("could not reach the pool manager request={} cause=\"{}\"", request.head().id(), silent.getMessage());
+            throw new Refused(503, "the node that manages the pools is not responding; try again in a moment");
         }
     }
 
     private static JsonNode body(Request request) throws IOException, Refused, Json.BadJson {
         byte[] bytes = request.body().readNBytes(Json.MAX_REQUEST_BYTES + 1);
-        if (bytes.length > Json.MAX_REQUEST_BYTES) throw new Refused(413, "the body is too long");
+        if (bytes.length > Json.MAX_REQUEST_BYTES) throw new Refused(413, "the request body is too large");
         return Json.read(bytes, JsonNode.class);
     }
 
     private Map<String, Object> want(Asked asked, String purpose) throws IOException, InterruptedException, Refused {
-        UserId user = asked.user().orElseThrow(() -> new Refused(403, "userId: is missing"));
+        UserId user = asked.user().orElseThrow(() -> new Refused(403, "userId: is required"));
         Heard heard = pools.all();
         String pool = heard.pools().stream()
                 .filter(it -> it.purpose().equalsIgnoreCase(purpose))
@@ -147,7 +147,7 @@ public final class PoolFace implements Handler {
         Optional<String> machine =
                 wanted instanceof Wanted.Given given ? given.place().machine().map(Rented::id) : Optional.empty();
         String outcome = wanted instanceof Wanted.Waiting waiting ? waiting.why() : Entry.OK;
-        log.info("machine wanted pool={} user={} machine={} outcome=\"{}\"", pool, user, machine.orElse("-"), outcome);
+        log.info("machine requested pool={} user={} machine={} outcome=\"{}\"", pool, user, machine.orElse("-"), outcome);
         audit.note(Entry.of(What.MACHINE_WANTED, asked.by().user(), outcome)
                 .with("pool", pool)
                 .with("owner", user)
@@ -181,18 +181,18 @@ public final class PoolFace implements Handler {
     }
 
     private Map<String, Object> delete(Asked asked) throws IOException, InterruptedException, Refused {
-        String id = asked.text("instanceId").orElseThrow(() -> new Refused(400, "instanceId: is missing"));
+        String id = asked.text("instanceId").orElseThrow(() -> new Refused(400, "instanceId: is required"));
         Optional<UserId> named = asked.user();
         Optional<Known> known = find(id);
         // gone is gone
         if (known.isPresent()) {
             Optional<UserId> user = known.get().user();
-            if (named.isPresent() && !named.equals(user)) throw new Refused(403, "that machine isn't this user's");
+            if (named.isPresent() && !named.equals(user)) throw new Refused(403, "the machine is not assigned to this user");
             String pool = known.get().pool().rules().name();
             if (user.isPresent()) pools.giveBack(pool, user.get());
             else pools.retire(pool, known.get().place().number(), false);
             awaitGivenBack(id);
-            log.info("machine given back pool={} machine={} user={}", pool, id, user);
+            log.info("machine released pool={} machine={} user={}", pool, id, user);
             audit.note(Entry.of(What.MACHINE_END, asked.by().user(), Entry.OK)
                     .with("pool", pool)
                     .with("owner", user.map(UserId::value).orElse("nobody"))
@@ -206,7 +206,7 @@ public final class PoolFace implements Handler {
     private void awaitGivenBack(String id) throws IOException, InterruptedException, Refused {
         for (long until = System.nanoTime() + PATIENCE.toNanos(); isThere(id); Thread.sleep(LOOK))
             if (System.nanoTime() - until > 0)
-                throw new Refused(503, "the machine hasn't heard yet that it is to end; ask again");
+                throw new Refused(503, "the termination request has not reached the machine yet; send the request again");
     }
 
     private boolean isThere(String id) throws IOException, InterruptedException, Refused {

@@ -123,6 +123,6 @@ record Proxies(OwnApi api, SessionWait settling) implements Handler {
         String state = body.path("status").asText(body.path("desiredState").asText(""));
         return state.equals("Stopping")
                 ? stop(request, id)
-                : ProxyAnswers.fail("only \"Stopping\" is possible: sessions are neither paused nor resumed");
+                : ProxyAnswers.fail("only the status \"Stopping\" is supported; sessions cannot be paused or resumed");
     }
 }

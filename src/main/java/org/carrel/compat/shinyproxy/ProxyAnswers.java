@@ -34,7 +34,7 @@ final class ProxyAnswers {
     }
 
     static Answer.Whole allows(String methods) {
-        return error(405, "this knows " + methods).with("Allow", methods);
+        return error(405, "method not allowed; use " + methods).with("Allow", methods);
     }
 
     /// @param absent what is said of what isn't there

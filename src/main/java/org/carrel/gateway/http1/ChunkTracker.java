@@ -76,20 +76,20 @@ public final class ChunkTracker {
     }
 
     private At step(byte b) throws BadMessageException {
-        if (isInTrailers() && ++trailers > TRAILERS_LIMIT) throw new BadMessageException(431, "trailers are too long");
+        if (isInTrailers() && ++trailers > TRAILERS_LIMIT) throw new BadMessageException(431, "the HTTP trailers are too large");
         return switch (at) {
             case SIZE_FIRST -> {
                 left = 0;
                 digits = 0;
                 extension = 0;
-                if (Chars.HEX[b & 0xff] < 0) throw bad("a malformed chunk size");
+                if (Chars.HEX[b & 0xff] < 0) throw bad("malformed HTTP chunk size");
                 yield size(b);
             }
             case SIZE -> size(b);
             case EXTENSION -> {
                 if (b == '\r') yield At.SIZE_FEED;
-                if (b >= 0 && b < 0x20 || b == 0x7f) throw bad("a control byte in a chunk extension");
-                if (++extension > EXTENSION_LIMIT) throw bad("a chunk extension that is too long");
+                if (b >= 0 && b < 0x20 || b == 0x7f) throw bad("an HTTP chunk extension contains a control character");
+                if (++extension > EXTENSION_LIMIT) throw bad("an HTTP chunk extension is too long");
                 yield At.EXTENSION;
             }
             case SIZE_FEED -> {
@@ -97,7 +97,7 @@ public final class ChunkTracker {
                 yield left == 0 ? At.LINE_START : At.DATA;
             }
             case DATA_RETURN -> {
-                if (b != '\r') throw bad("a chunk that is longer than its size");
+                if (b != '\r') throw bad("an HTTP chunk is longer than its declared size");
                 yield At.DATA_FEED;
             }
             case DATA_FEED -> {
@@ -108,7 +108,7 @@ public final class ChunkTracker {
             case TRAILER_NAME -> trailerName(b);
             case TRAILER_VALUE -> {
                 if (b == '\r') yield At.TRAILER_FEED;
-                if (!Chars.VALUE[b & 0xff]) throw bad("a control byte in a trailer");
+                if (!Chars.VALUE[b & 0xff]) throw bad("an HTTP trailer contains a control character");
                 yield At.TRAILER_VALUE;
             }
             case TRAILER_FEED -> {
@@ -119,20 +119,20 @@ public final class ChunkTracker {
                 feed(b);
                 yield At.DONE;
             }
-            case DATA, DONE -> throw new IllegalStateException("no step from " + at);
+            case DATA, DONE -> throw new IllegalStateException("unexpected chunk parser state: " + at);
         };
     }
 
     private At size(byte b) throws BadMessageException {
         int digit = Chars.HEX[b & 0xff];
         if (digit >= 0) {
-            if (++digits > SIZE_DIGITS_LIMIT) throw bad("a chunk size that is too large");
+            if (++digits > SIZE_DIGITS_LIMIT) throw bad("an HTTP chunk size is too large");
             left = left << 4 | digit;
             return At.SIZE;
         }
         if (b == '\r') return At.SIZE_FEED;
         if (b == ';') return At.EXTENSION;
-        throw bad("a malformed chunk size");
+        throw bad("malformed HTTP chunk size");
     }
 
     private At lineStart(byte b) throws BadMessageException {
@@ -147,16 +147,16 @@ public final class ChunkTracker {
             int hash = 0;
             for (int i = 0; i < nameLength; i++) hash = hash * 31 + name[i];
             if (KnownField.of(name, 0, nameLength, hash).isForbiddenTrailer())
-                throw bad("a trailer that may not be one");
+                throw bad("the HTTP trailers contain a field that is only allowed as a header");
             return At.TRAILER_VALUE;
         }
         byte folded = Chars.NAME[b & 0xff];
-        if (folded == 0 || nameLength == name.length) throw bad("a malformed trailer name");
+        if (folded == 0 || nameLength == name.length) throw bad("malformed HTTP trailer name");
         name[nameLength++] = folded;
         return At.TRAILER_NAME;
     }
 
     private static void feed(byte b) throws BadMessageException {
-        if (b != '\n') throw bad("a bare carriage return in the chunk framing");
+        if (b != '\n') throw bad("the chunked encoding contains a carriage return without a line feed");
     }
 }

@@ -44,7 +44,7 @@ public final class Fields {
         present = 0;
         int at = from;
         while (head[at] != '\r') at = line(head, at, to);
-        if (at + 2 != to || head[at + 1] != '\n') throw bad("a bare carriage return in the head");
+        if (at + 2 != to || head[at + 1] != '\n') throw bad("the headers contain a carriage return without a line feed");
     }
 
     private int line(byte[] head, int start, int to) throws BadMessageException {
@@ -58,14 +58,14 @@ public final class Fields {
             underscore |= head[at] == '_';
             at++;
         }
-        if (at == start || head[at] != ':') throw bad("a malformed header field name");
+        if (at == start || head[at] != ':') throw bad("malformed header name");
         nameStarts[count] = start;
         nameEnds[count] = at++;
         while (head[at] == ' ' || head[at] == '\t') at++;
         valueStarts[count] = at;
         at = Chars.valueEnd(head, at);
         int end = at;
-        if (head[at] != '\r' || at + 1 >= to || head[at + 1] != '\n') throw bad("a control byte in a header field");
+        if (head[at] != '\r' || at + 1 >= to || head[at + 1] != '\n') throw bad("a header contains a control character");
         while (end > valueStarts[count] && (head[end - 1] == ' ' || head[end - 1] == '\t')) end--;
         valueEnds[count] = end;
         hashes[count] = hash;
@@ -185,7 +185,7 @@ public final class Fields {
             if (meanings[i] != knownField) continue;
             for (String token : value(i).split(",", -1)) {
                 if (token.isBlank()) continue;
-                if (tokens.size() == 32) throw bad("too many tokens in a header field");
+                if (tokens.size() == 32) throw bad("a header contains too many comma-separated values");
                 tokens.add(token.strip().toLowerCase(java.util.Locale.ROOT));
             }
         }
@@ -197,7 +197,7 @@ public final class Fields {
     long contentLength() throws BadMessageException {
         int at = first(KnownField.CONTENT_LENGTH);
         if (at < 0) return -1;
-        if (times(KnownField.CONTENT_LENGTH) > 1) throw bad("more than one Content-Length");
+        if (times(KnownField.CONTENT_LENGTH) > 1) throw bad("more than one Content-Length header");
         return length(valueStarts[at], valueEnds[at]);
     }
 
@@ -213,7 +213,7 @@ public final class Fields {
                 while (to < valueEnds[i] && bytes[to] != ',') to++;
                 long told = length(from, to);
                 if (agreed >= 0 && told != agreed)
-                    throw bad("two Content-Length that differ, " + agreed + " and " + told);
+                    throw bad("conflicting Content-Length headers: " + agreed + " and " + told);
                 agreed = told;
                 from = to + 1;
                 while (from < valueEnds[i] && bytes[from] == ' ') from++;
@@ -223,10 +223,10 @@ public final class Fields {
     }
 
     private long length(int from, int to) throws BadMessageException {
-        if (from == to || to - from > 18) throw bad("a malformed Content-Length");
+        if (from == to || to - from > 18) throw bad("malformed Content-Length header");
         long length = 0;
         for (int i = from; i < to; i++) {
-            if (bytes[i] < '0' || bytes[i] > '9') throw bad("a malformed Content-Length");
+            if (bytes[i] < '0' || bytes[i] > '9') throw bad("malformed Content-Length header");
             length = length * 10 + bytes[i] - '0';
         }
         return length;
@@ -239,7 +239,7 @@ public final class Fields {
         if (times(KnownField.TRANSFER_ENCODING) > 1
                 || !valueIs(at, "chunked")
                 || bytes[valueEnds[at]] != '\r'
-                || valueStarts[at] - nameEnds[at] > 2) throw bad("a Transfer-Encoding other than chunked");
+                || valueStarts[at] - nameEnds[at] > 2) throw bad("unsupported Transfer-Encoding (only chunked is supported)");
         return true;
     }
 
@@ -250,7 +250,7 @@ public final class Fields {
         boolean chunked = false;
         for (String coding : tokens(KnownField.TRANSFER_ENCODING)) {
             if (coding.equals("chunked")) chunked = true;
-            else if (!coding.equals("identity")) throw bad("a Transfer-Encoding other than chunked");
+            else if (!coding.equals("identity")) throw bad("unsupported Transfer-Encoding (only chunked is supported)");
         }
         return chunked;
     }
@@ -260,6 +260,6 @@ public final class Fields {
     void refuseDisguises() throws BadMessageException {
         for (int i = 0; i < count; i++)
             if (underscored[i] && meanings[i] != KnownField.OTHER && !meanings[i].isIdentity())
-                throw bad("a disguised header field name");
+                throw bad("a header name imitates a standard header by using underscores instead of hyphens");
     }
 }

@@ -31,12 +31,12 @@ public final class HeadEnd {
                 break;
             }
             int feed = found - base;
-            if (feed == lineStart || in.getByte(found - 1) != '\r') throw BadMessageException.bad("a bare line feed");
+            if (feed == lineStart || in.getByte(found - 1) != '\r') throw BadMessageException.bad("the headers contain a line feed without a carriage return");
             scanned = feed + 1;
             if (feed == lineStart + 1) return scanned;
             lineStart = scanned;
         }
-        if (in.readableBytes() >= mostBytes) throw new BadMessageException(431, "the head is too long");
+        if (in.readableBytes() >= mostBytes) throw new BadMessageException(431, "the headers are too large");
         return -1;
     }
 }

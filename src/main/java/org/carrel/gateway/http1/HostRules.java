@@ -23,7 +23,7 @@ final class HostRules {
     /// @return where the host ends and its port, if any, begins
     static int hostEnd(byte[] bytes, int from, int to) throws BadMessageException {
         int at = from < to && bytes[from] == '[' ? bracketed(bytes, from, to) : named(bytes, from, to);
-        if (at == from || at - from > NAME_LIMIT) throw bad("a malformed Host");
+        if (at == from || at - from > NAME_LIMIT) throw bad("malformed Host header");
         if (at < to) port(bytes, at, to);
         return at;
     }
@@ -37,18 +37,18 @@ final class HostRules {
     private static int bracketed(byte[] bytes, int from, int to) throws BadMessageException {
         int at = from + 1;
         while (at < to && (Chars.HEX[bytes[at] & 0xff] >= 0 || bytes[at] == ':' || bytes[at] == '.')) at++;
-        if (at == to || bytes[at] != ']' || at - from < 3) throw bad("a malformed Host");
+        if (at == to || bytes[at] != ']' || at - from < 3) throw bad("malformed Host header");
         return at + 1;
     }
 
     private static void port(byte[] bytes, int colon, int to) throws BadMessageException {
-        if (bytes[colon] != ':' || to - colon < 2 || to - colon > 6) throw bad("a malformed Host");
+        if (bytes[colon] != ':' || to - colon < 2 || to - colon > 6) throw bad("malformed Host header");
         int port = 0;
         for (int i = colon + 1; i < to; i++) {
-            if (bytes[i] < '0' || bytes[i] > '9') throw bad("a malformed port in Host");
+            if (bytes[i] < '0' || bytes[i] > '9') throw bad("malformed port in the Host header");
             port = port * 10 + bytes[i] - '0';
         }
-        if (port == 0 || port > 65535) throw bad("a malformed port in Host");
+        if (port == 0 || port > 65535) throw bad("malformed port in the Host header");
     }
 
     private static boolean isNameByte(byte b) {

@@ -108,7 +108,7 @@ public enum KnownField {
     }
 
     static {
-        if (values().length > Long.SIZE) throw new IllegalStateException("more known fields than bits");
+        if (values().length > Long.SIZE) throw new IllegalStateException("there are more known header fields than bits in the field mask");
         for (KnownField knownField : values()) for (String name : knownField.names) put(name, knownField);
         for (String name : ALLOWED) put(name, OTHER);
     }

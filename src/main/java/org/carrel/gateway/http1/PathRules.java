@@ -24,15 +24,15 @@ public final class PathRules {
         for (int i = path.indexOf('%'); i >= 0; i = path.indexOf('%', i + 1)) {
             String digits = path.substring(i + 1, i + 3).toLowerCase(java.util.Locale.ROOT);
             if (digits.equals("2f") || digits.equals("5c") || digits.equals("25") || digits.equals("00"))
-                throw bad("an encoded separator in the path");
+                throw bad("the URL path contains a percent-encoded slash, backslash, percent sign or NUL");
         }
-        if (path.contains("//")) throw bad("an empty segment in the path");
+        if (path.contains("//")) throw bad("the URL path contains an empty segment (//)");
     }
 
     private static void checkDots(byte[] bytes, int dot, int to) throws BadMessageException {
         int after = dot + 1;
         if (after < to && bytes[after] == '.') after++;
-        if (after == to || bytes[after] == '/' || bytes[after] == ';') throw bad("a dot segment in the path");
+        if (after == to || bytes[after] == '/' || bytes[after] == ';') throw bad("the URL path contains a dot segment (. or ..)");
     }
 
     private static void checkDecoded(byte[] bytes, int from, int to) throws BadMessageException {
@@ -49,7 +49,7 @@ public final class PathRules {
             int after = i + 1;
             if (after < length && path[after] == '.') after++;
             if (after == length || isSeparator(path[after]) || path[after] == ';')
-                throw bad("an encoded dot segment in the path");
+                throw bad("the URL path contains a percent-encoded dot segment (. or ..)");
         }
     }
 
@@ -68,8 +68,8 @@ public final class PathRules {
                 if (high >= 0 && low >= 0) {
                     b = (byte) (high << 4 | low);
                     i += 2;
-                    if (strict && (b >= 0 && b < 0x20 || b == 0x7f)) throw bad("an encoded control byte in the path");
-                } else if (strict) throw bad("a broken escape in the path");
+                    if (strict && (b >= 0 && b < 0x20 || b == 0x7f)) throw bad("the URL path contains a percent-encoded control character");
+                } else if (strict) throw bad("the URL path contains invalid percent-encoding");
             }
             out[length++] = b;
         }

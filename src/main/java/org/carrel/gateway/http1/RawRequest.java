@@ -49,21 +49,21 @@ public final class RawRequest {
     private int readRequestLine(byte[] head) throws BadMessageException {
         int at = 0;
         while (head[at] >= 'A' && head[at] <= 'Z' || head[at] == '-' && at > 0) at++;
-        if (at == 0 || at > METHOD_LIMIT || head[at] != ' ') throw bad("a malformed method");
+        if (at == 0 || at > METHOD_LIMIT || head[at] != ' ') throw bad("malformed HTTP method");
         methodEnd = at++;
         pathStart = at;
         while (Chars.PATH[head[at] & 0xff]) at++;
         if (head[at] == '?') while (Chars.QUERY[head[at] & 0xff]) at++;
         targetEnd = at;
-        if (at == pathStart || head[at] != ' ') throw bad("a malformed request target");
+        if (at == pathStart || head[at] != ' ') throw bad("malformed request target");
         int line = at + 1;
         while (head[at] != '\r') at++;
-        if (head[at + 1] != '\n') throw bad("a bare carriage return in the request line");
+        if (head[at + 1] != '\n') throw bad("the request line contains a carriage return without a line feed");
         if (Chars.exactly(head, line, at, "HTTP/1.1")) minor = 1;
         else if (Chars.exactly(head, line, at, "HTTP/1.0")) minor = 0;
         else if (isOtherVersion(head, line, at))
-            throw new BadMessageException(505, "this listener speaks HTTP/1.1 and HTTP/1.0");
-        else throw bad("a malformed HTTP version");
+            throw new BadMessageException(505, "unsupported HTTP version; use HTTP/1.1 or HTTP/1.0");
+        else throw bad("malformed HTTP version");
         return at + 2;
     }
 
@@ -78,11 +78,11 @@ public final class RawRequest {
     private void readFraming() throws BadMessageException {
         contentLength = fields.contentLength();
         chunked = fields.isChunked();
-        if (chunked && contentLength >= 0) throw bad("both Transfer-Encoding and Content-Length");
-        if (chunked && minor == 0) throw bad("Transfer-Encoding in HTTP/1.0");
+        if (chunked && contentLength >= 0) throw bad("a request must not have both Transfer-Encoding and Content-Length");
+        if (chunked && minor == 0) throw bad("Transfer-Encoding is not allowed in HTTP/1.0");
         int expect = fields.first(KnownField.EXPECT);
         if (expect >= 0 && !fields.valueIs(expect, "100-continue"))
-            throw new BadMessageException(417, "an expectation that can't be met");
+            throw new BadMessageException(417, "unsupported value in the Expect header");
     }
 
     /// HTTP/1.0 knows none. Source: RFC 9112 3.2
@@ -93,7 +93,7 @@ public final class RawRequest {
         hostEnd = 0;
         int times = fields.times(KnownField.HOST);
         if (times == 0 && minor == 0) return;
-        if (times != 1) throw bad("there must be exactly one Host");
+        if (times != 1) throw bad("the request must have exactly one Host header");
         int at = fields.first(KnownField.HOST);
         authorityStart = fields.valueStart(at);
         authorityEnd = fields.valueEnd(at);
@@ -106,10 +106,10 @@ public final class RawRequest {
             int scheme = schemeLength();
             int length = authorityEnd - authorityStart;
             int path = pathStart + scheme + length;
-            if (scheme == 0 || path >= targetEnd || bytes[path] != '/') throw bad("a malformed request target");
+            if (scheme == 0 || path >= targetEnd || bytes[path] != '/') throw bad("malformed request target");
             for (int i = 0; i < length; i++)
                 if (bytes[pathStart + scheme + i] != bytes[authorityStart + i])
-                    throw bad("a request target for another host");
+                    throw bad("the host in the request target does not match the Host header");
             pathStart = path;
         }
         int end = pathStart;
@@ -152,8 +152,8 @@ public final class RawRequest {
             List<String> wanted = fields.tokens(KnownField.UPGRADE);
             if (wanted.size() == 1 && isCarried(wanted.getFirst())) upgrade = wanted.getFirst();
         }
-        if (!upgrade.isEmpty() && (chunked || contentLength > 0)) throw bad("an upgrade with a body");
-        if (upgrade.equals("websocket") && !isMethod("GET")) throw bad("a WebSocket begins with GET");
+        if (!upgrade.isEmpty() && (chunked || contentLength > 0)) throw bad("an upgrade request must not have a body");
+        if (upgrade.equals("websocket") && !isMethod("GET")) throw bad("a WebSocket handshake must use the GET method");
     }
 
     /// `h2c` and `TLS` would change what this connection means to us; an h2 preface is no use to a workload.

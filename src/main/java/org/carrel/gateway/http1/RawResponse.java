@@ -31,7 +31,7 @@ public final class RawResponse {
         chunked = fields.isChunkedAnswer();
         // Source: RFC 9112 6.3, "the Transfer-Encoding overrides the Content-Length"
         contentLength = chunked ? -1 : fields.agreedLength();
-        if (chunked && minor == 0) throw bad("Transfer-Encoding in HTTP/1.0");
+        if (chunked && minor == 0) throw bad("Transfer-Encoding is not allowed in HTTP/1.0");
     }
 
     private int statusLine(byte[] head, int length) throws BadMessageException {
@@ -40,19 +40,19 @@ public final class RawResponse {
                 && (head[7] == '0' || head[7] == '1')
                 && head[8] == ' '
                 && (head[12] == ' ' || head[12] == '\r');
-        if (!shaped) throw bad("a malformed status line");
+        if (!shaped) throw bad("malformed HTTP status line");
         minor = head[7] - '0';
         status = 0;
         for (int i = 9; i < 12; i++) {
-            if (head[i] < '0' || head[i] > '9') throw bad("a malformed status");
+            if (head[i] < '0' || head[i] > '9') throw bad("malformed HTTP status code");
             status = status * 10 + head[i] - '0';
         }
-        if (status < 100 || status > 599) throw bad("a malformed status");
+        if (status < 100 || status > 599) throw bad("malformed HTTP status code");
         int at = 12;
         reasonStart = head[at] == ' ' ? at + 1 : at;
         while (Chars.VALUE[head[at] & 0xff]) at++;
         reasonEnd = at;
-        if (head[at] != '\r' || head[at + 1] != '\n') throw bad("a control byte in the status line");
+        if (head[at] != '\r' || head[at + 1] != '\n') throw bad("the HTTP status line contains a control character");
         return at + 2;
     }
 

@@ -48,10 +48,10 @@ final class FrameCutter {
         ByteBuf preface = Http2CodecUtil.connectionPrefaceBuf();
         int length = preface.readableBytes();
         if (!ByteBufUtil.equals(in, in.readerIndex(), preface, 0, Math.min(length, in.readableBytes())))
-            throw connectionError(PROTOCOL_ERROR, "this is not HTTP/2");
+            throw connectionError(PROTOCOL_ERROR, "invalid HTTP/2 connection preface");
         if (in.readableBytes() <= length + TYPE_AT) return false;
         if (in.getByte(in.readerIndex() + length + TYPE_AT) != Http2FrameTypes.SETTINGS)
-            throw connectionError(PROTOCOL_ERROR, "the first frame must be SETTINGS");
+            throw connectionError(PROTOCOL_ERROR, "the first HTTP/2 frame must be SETTINGS");
         in.skipBytes(length);
         prefaceCame = true;
         return true;

@@ -83,7 +83,7 @@ public final class RequestFields {
                     tooLong = true;
                 }
                 if (unpacked > most)
-                    throw Http2Exception.connectionError(Http2Error.ENHANCE_YOUR_CALM, "fields that unpack too far");
+                    throw Http2Exception.connectionError(Http2Error.ENHANCE_YOUR_CALM, "the headers are too large after decompression");
                 return passing;
             }
         };
@@ -100,21 +100,21 @@ public final class RequestFields {
 
     private void field(AsciiString name, AsciiString value) {
         unpacked += name.length() + value.length();
-        if (!isValue(value)) fault = "a line break, a NUL or an outer blank in a header field";
+        if (!isValue(value)) fault = "a header value contains a line break or a NUL, or starts or ends with whitespace";
         else if (!name.isEmpty() && name.byteAt(0) == ':') pseudo(name, value);
-        else if (!isName(name)) fault = "a malformed header field name";
+        else if (!isName(name)) fault = "malformed header name";
         else ordinary(name, value);
     }
 
     private void pseudo(AsciiString name, AsciiString value) {
-        if (ordinaryCame) fault = "a pseudo-header behind a header field";
-        if (value.isEmpty() || !isWord(value)) fault = "a pseudo-header that is empty or holds a blank";
+        if (ordinaryCame) fault = "a pseudo-header follows a regular header";
+        if (value.isEmpty() || !isWord(value)) fault = "a pseudo-header is empty or contains whitespace";
         switch (name.toString()) {
             case ":method" -> method = once(method, value);
             case ":scheme" -> scheme = once(scheme, value);
             case ":authority" -> authority = once(authority, value);
             case ":path" -> path = once(path, value);
-            default -> fault = "a pseudo-header that no request has";
+            default -> fault = "the request has an unknown pseudo-header";
         }
     }
 
@@ -126,9 +126,9 @@ public final class RequestFields {
                 if (!value.isEmpty()) add(cookies.add(cookies.length() == 0 ? "" : "; "), value);
             }
             case "connection", "keep-alive", "proxy-connection", "transfer-encoding", "upgrade" ->
-                fault = "a header field that belongs to a connection";
+                fault = "connection-specific headers are not allowed in HTTP/2";
             case "te" -> {
-                if (!value.contentEqualsIgnoreCase("trailers")) fault = "a TE other than trailers";
+                if (!value.contentEqualsIgnoreCase("trailers")) fault = "the only TE header value allowed in HTTP/2 is trailers";
             }
             case "content-length" -> {
                 lengthCame = true;
@@ -143,7 +143,7 @@ public final class RequestFields {
     }
 
     private AsciiString once(@Nullable AsciiString earlier, AsciiString value) {
-        if (earlier != null) fault = "a pseudo-header or a Host that is there twice";
+        if (earlier != null) fault = "duplicate pseudo-header or Host header";
         return value;
     }
 
@@ -151,16 +151,16 @@ public final class RequestFields {
     Optional<String> faultAsRequest() {
         if (fault != null || tooLong) return Optional.ofNullable(fault);
         if (isMethod("CONNECT")) return Optional.empty();
-        if (method == null || scheme == null || path == null) return Optional.of("a pseudo-header is missing");
-        if (path.byteAt(0) != '/' && !path.contentEquals("*")) return Optional.of("a malformed :path");
+        if (method == null || scheme == null || path == null) return Optional.of("a required pseudo-header is missing");
+        if (path.byteAt(0) != '/' && !path.contentEquals("*")) return Optional.of("malformed :path pseudo-header");
         if (authority != null && host != null && !authority.contentEqualsIgnoreCase(host))
-            return Optional.of("a Host that differs from :authority");
+            return Optional.of("the Host header does not match the :authority pseudo-header");
         return Optional.empty();
     }
 
     Optional<String> faultAsTrailers() {
         boolean pseudo = method != null || scheme != null || authority != null || path != null;
-        return pseudo ? Optional.of("a pseudo-header among trailers") : Optional.ofNullable(fault);
+        return pseudo ? Optional.of("pseudo-headers are not allowed in trailers") : Optional.ofNullable(fault);
     }
 
     public boolean isMethod(String wanted) {
@@ -170,8 +170,8 @@ public final class RequestFields {
     /// @param bodyFollows where no length is told, it is said to come in chunks
     /// @return with its empty line
     public byte[] head(boolean bodyFollows) throws BadMessageException {
-        if (tooLong) throw new BadMessageException(431, "the head is too long");
-        if (method == null || path == null) throw new BadMessageException(405, "this method isn't served here");
+        if (tooLong) throw new BadMessageException(431, "the headers are too large");
+        if (method == null || path == null) throw new BadMessageException(405, "this HTTP method is not supported");
         add(add(head.clear(), method).add(' '), path).add(" HTTP/1.1\r\n");
         AsciiString addressed = authority != null ? authority : host;
         if (addressed != null) add(head.add("Host: "), addressed).add("\r\n");
@@ -180,7 +180,7 @@ public final class RequestFields {
             head.add("Cookie: ").add(cookies.array(), 0, cookies.length()).add("\r\n");
         if (bodyFollows && !lengthCame) head.add("Transfer-Encoding: chunked\r\n");
         head.add("\r\n");
-        if (head.length() > mostHeadBytes) throw new BadMessageException(431, "the head is too long");
+        if (head.length() > mostHeadBytes) throw new BadMessageException(431, "the headers are too large");
         return Arrays.copyOf(head.array(), head.length());
     }
 

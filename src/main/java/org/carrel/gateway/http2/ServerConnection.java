@@ -161,17 +161,17 @@ public final class ServerConnection {
     }
 
     private void trailers(ServerStream stream, boolean last) {
-        Optional<String> fault = last ? fields.faultAsTrailers() : Optional.of("trailers that aren't the end");
+        Optional<String> fault = last ? fields.faultAsTrailers() : Optional.of("the trailers do not end the HTTP/2 stream");
         if (fault.isPresent() && !stream.isRequestEnded()) table.malformed(stream, fault.get());
         else stream.received(Unpooled.EMPTY_BUFFER, 0, true);
     }
 
     private void requireOpened(int id) throws Http2Exception {
-        if (id > lastOpened || id % 2 == 0) throw connectionError(PROTOCOL_ERROR, "a stream that was never opened");
+        if (id > lastOpened || id % 2 == 0) throw connectionError(PROTOCOL_ERROR, "received a frame for an HTTP/2 stream that was never opened");
     }
 
     private void requireCalm() throws Http2Exception {
-        if (waste > WASTE_BURST) throw connectionError(ENHANCE_YOUR_CALM, "too many resets, settings or pings");
+        if (waste > WASTE_BURST) throw connectionError(ENHANCE_YOUR_CALM, "the client sent too many RST_STREAM, SETTINGS or PING frames");
     }
 
     private void wasted() throws Http2Exception {
@@ -215,10 +215,10 @@ public final class ServerConnection {
         @Override
         public void onHeadersRead(ChannelHandlerContext at, int id, Http2Headers empty, int padding, boolean last)
                 throws Http2Exception {
-            if (id % 2 == 0) throw connectionError(PROTOCOL_ERROR, "a client's streams have odd numbers");
+            if (id % 2 == 0) throw connectionError(PROTOCOL_ERROR, "HTTP/2 streams opened by a client must have odd IDs");
             if (id > lastOpened) open(id, last);
             else if (streams.get(id) instanceof ServerStream stream) trailers(stream, last);
-            else if (id > lastReset) throw connectionError(STREAM_CLOSED, "a stream that is closed");
+            else if (id > lastReset) throw connectionError(STREAM_CLOSED, "received a frame for a closed HTTP/2 stream");
             else waste++;
             requireCalm();
         }
@@ -265,7 +265,7 @@ public final class ServerConnection {
         @Override
         public void onWindowUpdateRead(ChannelHandlerContext at, int id, int more) throws Http2Exception {
             if (id == 0) {
-                if (!turns.widen(more)) throw connectionError(FLOW_CONTROL_ERROR, "a window that is too large");
+                if (!turns.widen(more)) throw connectionError(FLOW_CONTROL_ERROR, "the HTTP/2 flow control window is too large");
                 return;
             }
             requireOpened(id);
@@ -280,7 +280,7 @@ public final class ServerConnection {
             if (window != null) {
                 for (ServerStream stream : streams.values())
                     if (!stream.widen((long) window - streamWindow))
-                        throw connectionError(FLOW_CONTROL_ERROR, "a window that is too large");
+                        throw connectionError(FLOW_CONTROL_ERROR, "the HTTP/2 flow control window is too large");
                 streamWindow = window;
             }
             out.settingsAck();
@@ -301,7 +301,7 @@ public final class ServerConnection {
         @Override
         public void onPushPromiseRead(ChannelHandlerContext at, int id, int promised, Http2Headers empty, int padding)
                 throws Http2Exception {
-            throw connectionError(PROTOCOL_ERROR, "a client can't push");
+            throw connectionError(PROTOCOL_ERROR, "clients must not send PUSH_PROMISE frames");
         }
     }
 }

@@ -85,14 +85,14 @@ public final class ServerStream implements SendTurns.Sender {
     /// @param length -1 when none was told
     public void expectLength(long length) {
         if (incoming != null) incoming.announce(length);
-        else if (length > 0) table.malformed(this, "a body that is shorter than its Content-Length");
+        else if (length > 0) table.malformed(this, "the request body is shorter than its Content-Length");
     }
 
     void received(ByteBuf data, int counted, boolean last) {
         if (incoming == null || requestEnded) table.provoked(this, Http2Error.STREAM_CLOSED);
         else if (!incoming.allows(counted)) table.provoked(this, Http2Error.FLOW_CONTROL_ERROR);
         else if (!incoming.agrees(data.readableBytes(), last))
-            table.malformed(this, "a body that differs from its Content-Length");
+            table.malformed(this, "the length of the request body does not match its Content-Length");
         else {
             incoming.put(data, counted);
             requestEnded = last;

@@ -79,7 +79,7 @@ public final class ControlSocket implements AutoCloseable {
                 else asker.close();
             }
         } catch (IOException broken) {
-            log.error("control socket broke; upgrading needs a stop until the next start path={}", path, broken);
+            log.error("control socket failed, hot upgrades are unavailable until Carrel is restarted path={}", path, broken);
         }
     }
 
@@ -88,7 +88,7 @@ public final class ControlSocket implements AutoCloseable {
         try {
             int peer = asker.peerUid();
             if (peer != 0 && peer != uid) {
-                log.warn("control socket refused uid={}", peer);
+                log.warn("refused control socket connection from another user uid={}", peer);
                 return;
             }
             Packet packet = asker.receive(QUESTION_PATIENCE);
@@ -96,10 +96,10 @@ public final class ControlSocket implements AutoCloseable {
             switch (Message.parse(packet.text())) {
                 case Who _ -> asker.send(Message.text(me));
                 case Ask ask -> kept = give(asker, ask);
-                default -> asker.send(Message.text(new Refused("that is no question")));
+                default -> asker.send(Message.text(new Refused("unexpected message on the control socket")));
             }
         } catch (IOException gone) {
-            log.info("control socket: asker gone cause=\"{}\"", gone.getMessage());
+            log.info("control socket client disconnected cause=\"{}\"", gone.getMessage());
         } finally {
             if (!kept) asker.close();
             room.release();
@@ -109,22 +109,21 @@ public final class ControlSocket implements AutoCloseable {
     /// @return the socket is now the successor's
     private boolean give(PacketSocket asker, Ask ask) throws IOException {
         if (ask.protocol() != Message.PROTOCOL) {
-            asker.send(Message.text(new Refused("it speaks another version of the hand-over (" + ask.protocol()
-                    + ", this one " + Message.PROTOCOL + "); stop this Carrel and start the other")));
+            asker.send(Message.text(new Refused("the new process uses handover protocol version " + ask.protocol() + ", but the running process uses version " + Message.PROTOCOL + "; stop the running Carrel, then start the new version")));
             return false;
         }
         if (!taken.compareAndSet(false, true)) {
-            asker.send(Message.text(new Refused("another one is taking its place just now")));
+            asker.send(Message.text(new Refused("another process is already taking over from the running Carrel")));
             return false;
         }
         boolean ready = false;
         try {
-            log.info("hot restart asked for successor={} version={}", ask.pid(), ask.version());
+            log.info("hot restart requested successor={} version={}", ask.pid(), ask.version());
             if (!place(asker, ask.takesDoor())) return false;
             awaitReady(asker, ask);
             ready = true;
         } catch (InterruptedIOException late) {
-            asker.send(Message.text(new Refused("it took too long to prepare itself")));
+            asker.send(Message.text(new Refused("timed out waiting for the new process to become ready")));
             throw late;
         } finally {
             if (!ready) taken.set(false);
@@ -155,7 +154,7 @@ public final class ControlSocket implements AutoCloseable {
 
     private static void awaitReady(PacketSocket asker, Ask ask) throws IOException {
         Message said = Message.parse(asker.receive(READY_PATIENCE).text());
-        if (!(said instanceof Ready)) throw new IOException("successor " + ask.pid() + " said " + said);
+        if (!(said instanceof Ready)) throw new IOException("the new process " + ask.pid() + " sent an unexpected message: " + said);
     }
 
     /// Its file stays: the next one takes its place.

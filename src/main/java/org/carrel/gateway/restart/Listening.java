@@ -24,7 +24,7 @@ public record Listening(InetSocketAddress address, int descriptor) {
             return new Listening(socket.localAddress(), socket.intValue());
         } catch (IOException refused) {
             socket.close();
-            throw new IOException("can't listen on " + address + ": " + refused.getMessage(), refused);
+            throw new IOException("could not listen on " + address + ": " + refused.getMessage(), refused);
         }
     }
 
@@ -32,12 +32,12 @@ public record Listening(InetSocketAddress address, int descriptor) {
     static Listening received(int descriptor) throws IOException {
         requireEpoll();
         InetSocketAddress address = new Socket(descriptor).localAddress();
-        if (address == null) throw new IOException("what came isn't a bound socket");
+        if (address == null) throw new IOException("the received file descriptor is not a bound socket");
         return new Listening(address, descriptor);
     }
 
     private static void requireEpoll() throws IOException {
-        if (!Epoll.isAvailable()) throw new IOException("native epoll isn't there", Epoll.unavailabilityCause());
+        if (!Epoll.isAvailable()) throw new IOException("native epoll is not available", Epoll.unavailabilityCause());
     }
 
     /// Whether it serves who asks for `wanted`.

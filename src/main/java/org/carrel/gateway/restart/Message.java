@@ -79,7 +79,7 @@ public sealed interface Message {
     /// @param busy connections that stay with the predecessor until they end
     record Yours(int busy) implements Message {
         public Yours {
-            require(busy >= 0, "fewer than no connections");
+            require(busy >= 0, "the number of connections must not be negative");
         }
     }
 
@@ -96,7 +96,7 @@ public sealed interface Message {
     record Use(Holder holder, int connections) {
         public Use {
             requireNonNull(holder);
-            require(connections > 0, "a use without a connection");
+            require(connections > 0, "a session use must have at least one connection");
         }
     }
 
@@ -226,7 +226,7 @@ public sealed interface Message {
     static Message parse(String text) throws IOException {
         int space = text.indexOf(' ');
         Class<? extends Message> type = space < 0 ? null : WORDS.get(text.substring(0, space));
-        if (type == null) throw new IOException("a message this version doesn't know");
+        if (type == null) throw new IOException("received a control message that this version of Carrel does not support");
         return Json.readAnswer(text.substring(space + 1).getBytes(UTF_8), type);
     }
 

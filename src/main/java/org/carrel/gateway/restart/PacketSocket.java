@@ -101,10 +101,10 @@ public final class PacketSocket implements AutoCloseable {
             MemorySegment address = address(arena, path);
             long result = SystemCalls.CONNECT.call(socket.descriptor, address, (int) address.byteSize());
             if (result == -SystemCalls.ENOENT || result == -SystemCalls.ECONNREFUSED)
-                throw new NobodyException("nobody listens at " + path);
+                throw new NobodyException("no process is listening on " + path);
             if (result == -SystemCalls.EACCES)
-                throw new IOException(path + " may not be used by this user; use the one who started Carrel, or root");
-            if (result < 0) throw new IOException("can't connect to " + path + ": errno " + -result);
+                throw new IOException(path + ": permission denied; run the command as root or as the user that started Carrel");
+            if (result < 0) throw new IOException("could not connect to " + path + ": errno " + -result);
             return socket;
         } catch (IOException | RuntimeException failed) {
             socket.close();
@@ -118,7 +118,7 @@ public final class PacketSocket implements AutoCloseable {
 
     private static MemorySegment address(Arena arena, Path path) {
         byte[] name = path.toString().getBytes(UTF_8);
-        require(name.length <= PATH_MOST, "too long for a socket: " + path);
+        require(name.length <= PATH_MOST, "the socket path is too long: " + path);
         MemorySegment address = arena.allocate(2 + name.length + 1, 2);
         address.set(JAVA_SHORT, 0, (short) UNIX);
         MemorySegment.copy(name, 0, address, JAVA_BYTE, 2, name.length);
@@ -153,8 +153,8 @@ public final class PacketSocket implements AutoCloseable {
     /// @throws IOException when the other side has gone
     public void send(String text, int... files) throws IOException {
         byte[] bytes = text.getBytes(UTF_8);
-        require(bytes.length > 0 && bytes.length <= PACKET_BYTES, "no packet: " + bytes.length + " bytes");
-        require(files.length <= PACKET_FILES, "too many files in one packet: " + files.length);
+        require(bytes.length > 0 && bytes.length <= PACKET_BYTES, "invalid packet size: " + bytes.length + " bytes");
+        require(files.length <= PACKET_FILES, "too many file descriptors in one packet: " + files.length);
         if (!enter()) throw new IOException("closed");
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment message = message(arena, arena.allocateFrom(JAVA_BYTE, bytes), files.length);
@@ -170,10 +170,10 @@ public final class PacketSocket implements AutoCloseable {
                 TimeUnit.MILLISECONDS.sleep(5);
                 sent = SystemCalls.SENDMSG.call(descriptor, message, MSG_NOSIGNAL);
             }
-            if (sent != bytes.length) throw new IOException("sending a packet failed: errno " + -sent);
+            if (sent != bytes.length) throw new IOException("could not send a packet: errno " + -sent);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while sending");
+            throw new InterruptedIOException("interrupted while sending a packet");
         } finally {
             leave();
         }
@@ -195,12 +195,12 @@ public final class PacketSocket implements AutoCloseable {
             do length = SystemCalls.RECVMSG.call(descriptor, message, MSG_CMSG_CLOEXEC);
             while (length == -SystemCalls.EINTR);
             // reset: it went without having read what we sent
-            if (length == 0 || length == -SystemCalls.ECONNRESET) throw new EOFException("the other Carrel has gone");
-            if (length < 0) throw new IOException("receiving a packet failed: errno " + -length);
+            if (length == 0 || length == -SystemCalls.ECONNRESET) throw new EOFException("the other Carrel process closed the connection");
+            if (length < 0) throw new IOException("could not receive a packet: errno " + -length);
             List<Integer> files = files(message);
             if (length > PACKET_BYTES || (message.get(JAVA_INT, 48) & MSG_TRUNCATED) != 0) {
                 files.forEach(SystemCalls::close);
-                throw new IOException("a packet over the limit");
+                throw new IOException("received a packet that exceeds the size limit");
             }
             return new Packet(new String(room.asSlice(0, length).toArray(JAVA_BYTE), UTF_8), files);
         } finally {
@@ -219,7 +219,7 @@ public final class PacketSocket implements AutoCloseable {
             if (ready > 0) return;
             if (ready < 0 && ready != -SystemCalls.EINTR) throw new IOException("poll failed: errno " + -ready);
             if (System.nanoTime() - deadline >= 0)
-                throw new InterruptedIOException("the other Carrel said nothing for " + patience.toMillis() + " ms");
+                throw new InterruptedIOException("the other Carrel process did not respond within " + patience.toMillis() + " ms");
         }
     }
 

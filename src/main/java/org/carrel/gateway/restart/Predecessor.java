@@ -64,7 +64,7 @@ public final class Predecessor implements AutoCloseable {
             return switch (Message.parse(packet.text())) {
                 case Me me -> Optional.of(me);
                 case Refused(var why) -> throw new RefusedException(why);
-                default -> throw new IOException("the running Carrel answers something else");
+                default -> throw new IOException("the running Carrel process sent an unexpected response");
             };
         }
     }
@@ -93,7 +93,7 @@ public final class Predecessor implements AutoCloseable {
             return switch (Message.parse(answer.text())) {
                 case Place place -> placed(socket, place, answer.files());
                 case Refused(var why) -> throw new RefusedException(why);
-                default -> throw new IOException("the running Carrel answers something else");
+                default -> throw new IOException("the running Carrel process sent an unexpected response");
             };
         } catch (IOException | RuntimeException failed) {
             answer.drop();
@@ -102,7 +102,7 @@ public final class Predecessor implements AutoCloseable {
     }
 
     private static Predecessor placed(PacketSocket socket, Place place, List<Integer> files) throws IOException {
-        if (files.size() <= OUTPUTS) throw new IOException("the running Carrel gave nothing that listens");
+        if (files.size() <= OUTPUTS) throw new IOException("the running Carrel process did not hand over any listening sockets");
         List<Listening> listeners = new ArrayList<>();
         for (int file : files.subList(OUTPUTS, files.size())) listeners.add(Listening.received(file));
         return new Predecessor(socket, place, files.subList(0, OUTPUTS), listeners);
@@ -166,7 +166,7 @@ public final class Predecessor implements AutoCloseable {
         try {
             socket.send(Message.text(new Ready()));
         } catch (IOException gone) {
-            throw new EOFException("the other Carrel has gone");
+            throw new EOFException("the other Carrel process closed the connection");
         }
     }
 

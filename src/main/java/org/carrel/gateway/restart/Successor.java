@@ -61,7 +61,7 @@ public final class Successor implements AutoCloseable {
     /// @throws IOException when it didn't take the place: we are to go on
     public void awaitTook(Duration patience) throws IOException {
         Message said = Message.parse(socket.receive(patience).text());
-        if (!(said instanceof Took)) throw new IOException("the successor said " + said);
+        if (!(said instanceof Took)) throw new IOException("the new process sent an unexpected message: " + said);
     }
 
     @Override

@@ -82,10 +82,10 @@ public final class ListenerCertificate implements AutoCloseable {
     /// why changed files aren't in use, or that the one in use ends within two weeks
     public Optional<String> problem() {
         String why = refused;
-        if (why != null) return Optional.of("the certificate in use stays, since " + why);
+        if (why != null) return Optional.of("could not load the new certificate, so the current certificate stays in use: " + why);
         Instant ends = inUse.pair.ends();
         return time.instant().plus(SOON).isAfter(ends)
-                ? Optional.of("the certificate in " + chain + " ends at " + ends + "; renew it")
+                ? Optional.of("the certificate in " + chain + " expires at " + ends + "; renew the certificate")
                 : Optional.empty();
     }
 
@@ -110,10 +110,10 @@ public final class ListenerCertificate implements AutoCloseable {
         try {
             inUse = load();
             refused = null;
-            log.info("certificate swapped file={} ends={}", chain, inUse.pair.ends());
+            log.info("certificate reloaded file={} ends={}", chain, inUse.pair.ends());
         } catch (UnusableException | RuntimeException unusable) {
             refused = unusable.getMessage();
-            log.error("certificate not swapped, the one in use stays ends={} why=\"{}\"", inUse.pair.ends(), refused);
+            log.error("could not reload certificate, keeping the current one ends={} why=\"{}\"", inUse.pair.ends(), refused);
         }
     }
 
@@ -131,7 +131,7 @@ public final class ListenerCertificate implements AutoCloseable {
             return new InUse(ServerContexts.build(builder, pair.key()), pair);
         } catch (IOException unfit) {
             throw new IllegalStateException(
-                    "the certificate in " + chain + " can't be used: " + unfit.getMessage(), unfit);
+                    "could not use the certificate in " + chain + ": " + unfit.getMessage(), unfit);
         }
     }
 

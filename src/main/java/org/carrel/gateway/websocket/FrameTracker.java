@@ -71,18 +71,18 @@ public final class FrameTracker {
             boolean counts) {
         public State {
             At part = At.valueOf(at);
-            require(opcode >= 0 && opcode < 16, "no opcode: " + opcode);
-            require(lengthBytes == 0 || lengthBytes == 2 || lengthBytes == 8, "no frame header");
+            require(opcode >= 0 && opcode < 16, "invalid WebSocket opcode: " + opcode);
+            require(lengthBytes == 0 || lengthBytes == 2 || lengthBytes == 8, "invalid WebSocket frame header state");
             int left = switch (part) {
                 case LONG_LENGTH -> lengthBytes;
                 case MASK -> 4;
                 case FIRST, LENGTH, PAYLOAD -> 0;
             };
             boolean inHeader = part == At.LONG_LENGTH || part == At.MASK;
-            require(headerLeft >= (inHeader ? 1 : 0) && headerLeft <= left, "no place in a frame header");
-            require(length >= 0, "a negative length");
-            require(inHeader || (part == At.PAYLOAD) == (length > 0), "no place in a payload");
-            require(mask >= 0 && mask < 256, "no byte of a mask: " + mask);
+            require(headerLeft >= (inHeader ? 1 : 0) && headerLeft <= left, "invalid position in the WebSocket frame header");
+            require(length >= 0, "the WebSocket payload length must not be negative");
+            require(inHeader || (part == At.PAYLOAD) == (length > 0), "invalid position in the WebSocket payload");
+            require(mask >= 0 && mask < 256, "invalid WebSocket mask byte: " + mask);
         }
     }
 
@@ -111,7 +111,7 @@ public final class FrameTracker {
         long before = dataBytes;
         int i = from;
         while (i < to) {
-            if (closed && at == At.FIRST) throw broken("a frame behind the close frame");
+            if (closed && at == At.FIRST) throw broken("received a WebSocket frame after the close frame");
             if (at == At.PAYLOAD) {
                 int run = (int) Math.min(length, to - i);
                 if (opcode < CLOSE) data(in.getByte(i), run);
@@ -141,7 +141,7 @@ public final class FrameTracker {
                 if (headerLeft == 4) mask = b;
                 if (--headerLeft == 0) payload();
             }
-            case PAYLOAD -> throw new IllegalStateException("no step in a payload");
+            case PAYLOAD -> throw new IllegalStateException("the frame header parser was called inside a WebSocket payload");
         }
     }
 
@@ -149,19 +149,19 @@ public final class FrameTracker {
         last = (b & 0x80) != 0;
         opcode = b & 0x0f;
         boolean control = opcode >= CLOSE;
-        if ((b & 0x30) != 0 || (b & 0x40) != 0 && (!extended || control)) throw broken("a reserved bit");
-        if (opcode > 2 && opcode < CLOSE || opcode > 10) throw broken("a reserved opcode");
-        if (control && !last) throw broken("a fragmented control frame");
-        if (!control && (opcode == 0) != fragmented) throw broken("fragments out of order");
+        if ((b & 0x30) != 0 || (b & 0x40) != 0 && (!extended || control)) throw broken("a WebSocket frame has a reserved bit set");
+        if (opcode > 2 && opcode < CLOSE || opcode > 10) throw broken("a WebSocket frame uses a reserved opcode");
+        if (control && !last) throw broken("WebSocket control frames must not be fragmented");
+        if (!control && (opcode == 0) != fragmented) throw broken("WebSocket message fragments are out of order");
         if (!control && opcode != 0) begun = false;
         at = At.LENGTH;
     }
 
     private void length(int b) throws FrameException {
-        if ((b & 0x80) != 0 != masked) throw broken(masked ? "an unmasked frame" : "a masked frame");
+        if ((b & 0x80) != 0 != masked) throw broken(masked ? "WebSocket frames from a client must be masked" : "WebSocket frames from a server must not be masked");
         int seven = b & 0x7f;
-        if (opcode >= CLOSE && seven > 125) throw broken("a control frame that is too long");
-        if (opcode == CLOSE && seven == 1) throw broken("a close frame of one byte");
+        if (opcode >= CLOSE && seven > 125) throw broken("a WebSocket control frame is too long");
+        if (opcode == CLOSE && seven == 1) throw broken("a WebSocket close frame has an invalid one-byte payload");
         length = 0;
         if (seven < 126) {
             length = seven;
@@ -174,12 +174,12 @@ public final class FrameTracker {
     }
 
     private void longLength() throws FrameException {
-        if (length < 0 || length < (lengthBytes == 2 ? 126 : 65536)) throw broken("a length not in its shortest form");
+        if (length < 0 || length < (lengthBytes == 2 ? 126 : 65536)) throw broken("a WebSocket frame length does not use the shortest encoding");
         lengthKnown();
     }
 
     private void lengthKnown() throws FrameException {
-        if (length > mostPayload) throw new FrameException(FrameException.TOO_BIG, "a frame over the limit");
+        if (length > mostPayload) throw new FrameException(FrameException.TOO_BIG, "a WebSocket frame exceeds the size limit");
         if (masked) {
             headerLeft = 4;
             at = At.MASK;
