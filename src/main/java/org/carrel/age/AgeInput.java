@@ -55,7 +55,7 @@ public final class AgeInput extends InputStream {
         static Head read(InputStream from) throws IOException {
             StringBuilder signed = new StringBuilder(line(from));
             if (!signed.toString().equals(AgeOutput.VERSION))
-                throw new IOException("it is no file that age or Carrel encrypted");
+                throw new IOException("the file was not encrypted by age or Carrel");
             List<Stanza> stanzas = new ArrayList<>();
             try {
                 for (String line = line(from); ; line = line(from)) {
@@ -101,14 +101,14 @@ public final class AgeInput extends InputStream {
             }
             throw new IOException(
                     switch (unlock) {
-                        case Unlock.Passphrase _ -> "this passphrase doesn't open it";
-                        case Unlock.SecretKey _ -> "this key doesn't open it";
+                        case Unlock.Passphrase _ -> "the passphrase is incorrect";
+                        case Unlock.SecretKey _ -> "the file was not encrypted for this key";
                     });
         }
     }
 
     private static IOException broken() {
-        return new IOException("it is damaged or cut off; take another copy of it");
+        return new IOException("the file is damaged or incomplete; use another copy");
     }
 
     @Override

@@ -30,7 +30,7 @@ public final class AgeKey {
                 .map(String::strip)
                 .filter(one -> !one.isEmpty() && !one.startsWith("#"))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("there is no key in it"));
+                .orElseThrow(() -> new IllegalArgumentException("the file contains no key"));
         return new AgeKey(bytes(SECRET, line, "a secret key such as AGE-SECRET-KEY-1…"));
     }
 
@@ -42,9 +42,9 @@ public final class AgeKey {
         try {
             byte[] bytes = Bech32.decode(kind, text);
             if (bytes.length == BYTES) return bytes;
-            throw new IllegalArgumentException("its length is " + bytes.length);
+            throw new IllegalArgumentException("unexpected length: " + bytes.length);
         } catch (IllegalArgumentException wrong) {
-            throw new IllegalArgumentException("it is not " + wanted + " (" + wrong.getMessage() + ")", wrong);
+            throw new IllegalArgumentException("expected " + wanted + " (" + wrong.getMessage() + ")", wrong);
         }
     }
 
@@ -59,7 +59,7 @@ public final class AgeKey {
     byte[] shared(byte[] other) {
         byte[] shared = new byte[BYTES];
         if (!X25519.calculateAgreement(secret, 0, other, 0, shared, 0))
-            throw new IllegalArgumentException("the key is none");
+            throw new IllegalArgumentException("invalid key");
         return shared;
     }
 

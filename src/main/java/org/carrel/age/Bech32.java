@@ -27,16 +27,16 @@ final class Bech32 {
     static byte[] decode(String kind, String text) {
         String lower = text.toLowerCase(Locale.ROOT);
         if (!text.equals(lower) && !text.equals(text.toUpperCase(Locale.ROOT)))
-            throw new IllegalArgumentException("upper and lower case are mixed");
+            throw new IllegalArgumentException("the key mixes uppercase and lowercase letters");
         if (!lower.startsWith(kind + "1") || lower.length() < kind.length() + 1 + CHECKSUM)
-            throw new IllegalArgumentException("it doesn't begin with " + kind + "1");
+            throw new IllegalArgumentException("the key does not start with " + kind + "1");
         byte[] fives = new byte[lower.length() - kind.length() - 1];
         for (int i = 0; i < fives.length; i++) {
             int five = LETTERS.indexOf(lower.charAt(kind.length() + 1 + i));
-            if (five < 0) throw new IllegalArgumentException("a letter in it can't be");
+            if (five < 0) throw new IllegalArgumentException("the key contains an invalid character");
             fives[i] = (byte) five;
         }
-        if (checksum(kind, fives, new byte[0]) != 1) throw new IllegalArgumentException("a letter in it is wrong");
+        if (checksum(kind, fives, new byte[0]) != 1) throw new IllegalArgumentException("the key has an incorrect checksum");
         byte[] data = new byte[fives.length - CHECKSUM];
         System.arraycopy(fives, 0, data, 0, data.length);
         return regroup(data, 5, 8, false);
@@ -73,7 +73,7 @@ final class Bech32 {
         }
         int left = held & (1 << bits) - 1;
         if (pad && bits > 0) to.write(left << toBits - bits);
-        if (!pad && (bits >= fromBits || left != 0)) throw new IllegalArgumentException("it has bits too many");
+        if (!pad && (bits >= fromBits || left != 0)) throw new IllegalArgumentException("the key has invalid padding");
         return to.toByteArray();
     }
 }

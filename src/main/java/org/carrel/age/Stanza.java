@@ -12,7 +12,7 @@ record Stanza(String kind, String arguments, byte[] body) {
     /// @throws IllegalArgumentException when it is no such text
     static byte[] bytes(String text) {
         byte[] bytes = Base64.getDecoder().decode(text);
-        if (!text(bytes).equals(text)) throw new IllegalArgumentException("a text in it has more than one spelling");
+        if (!text(bytes).equals(text)) throw new IllegalArgumentException("the file header contains invalid Base64");
         return bytes;
     }
 }

@@ -15,7 +15,7 @@ public sealed interface Unlock {
         public Optional<byte[]> unwrap(Stanza stanza) {
             if (!stanza.kind().equals("X25519")) return Optional.empty();
             byte[] share = Stanza.bytes(stanza.arguments());
-            if (share.length != AgeKey.BYTES) throw new IllegalArgumentException("a key in it has another length");
+            if (share.length != AgeKey.BYTES) throw new IllegalArgumentException("a key in the file header has the wrong length");
             byte[] salt = Ciphers.both(share, key.publicBytes());
             return Ciphers.unwrap(Ciphers.derive(key.shared(share), salt, Lock.X25519_INFO), stanza.body());
         }
@@ -27,11 +27,11 @@ public sealed interface Unlock {
             if (!stanza.kind().equals("scrypt")) return Optional.empty();
             String[] arguments = stanza.arguments().split(" ");
             if (arguments.length != 2 || !arguments[1].matches("[1-9][0-9]?"))
-                throw new IllegalArgumentException("how its passphrase was used makes no sense");
+                throw new IllegalArgumentException("the file header has invalid scrypt parameters");
             int logN = Integer.parseInt(arguments[1]);
             if (logN > SCRYPT_LOG_N_MOST)
                 throw new IllegalArgumentException(
-                        "its passphrase takes more memory than Carrel gives; open it with age");
+                        "decrypting this file requires more memory than Carrel allows; decrypt it with age");
             return Ciphers.unwrap(Lock.stretched(words, Stanza.bytes(arguments[0]), logN), stanza.body());
         }
     }

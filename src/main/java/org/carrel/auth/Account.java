@@ -22,9 +22,9 @@ public record Account(UserId user, Set<String> groups, String stamp) {
 
     public Account {
         groups = Set.copyOf(groups);
-        require(!isReserved(user), user + " is a name of the system's own and can't sign in");
-        require(groups.size() <= 64, "a user can be in 64 groups at most");
-        require(stamp.matches("[!-{}~]{1,32}"), "not a stamp: " + stamp);
+        require(!isReserved(user), user + " is a reserved system name and can't be used to sign in");
+        require(groups.size() <= 64, "a user can be in at most 64 groups");
+        require(stamp.matches("[!-{}~]{1,32}"), "invalid account stamp: " + stamp);
     }
 
     /// a name that nobody can have

@@ -60,10 +60,10 @@ public interface Authenticator {
     enum Bar {
         PASSWORD(
                 "password-expired",
-                "Your password has expired or must be changed first. Change it where you usually do, then sign in here."),
+                "Your password has expired or must be changed. Change it with" + " your organization's account service, then sign in again."),
         ACCOUNT(
                 "account-closed",
-                "Your account is disabled or has expired. Ask whoever looks after the accounts to open it again.");
+                "Your account is disabled or has expired. Ask your" + " organization's account administrator to enable it.");
 
         private final String word;
         private final String sentence;

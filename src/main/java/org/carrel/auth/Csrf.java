@@ -31,26 +31,26 @@ public final class Csrf {
         if (SAFE.contains(head.method()) || request.proof() != Proof.COOKIE) return Optional.empty();
         Optional<String> foreign = foreign(head);
         if (foreign.isPresent()) return foreign;
-        if (!isNoForm(head)) return Optional.of("the body must be application/json");
+        if (!isNoForm(head)) return Optional.of("the request body must be application/json");
         String given = head.header(ApiWords.CSRF_HEADER).orElse("");
-        return holds(head, given) ? Optional.empty() : Optional.of(ApiWords.CSRF_HEADER + " is missing or too old");
+        return holds(head, given) ? Optional.empty() : Optional.of(ApiWords.CSRF_HEADER + " is missing or has expired");
     }
 
     /// For a form of ours: exact Origin, and the token in a field.
     public Optional<String> objectionToForm(Request request, String field) {
         Optional<String> foreign = foreign(request.head());
         if (foreign.isPresent()) return foreign;
-        return holds(request.head(), field) ? Optional.empty() : Optional.of("the form is too old; load it again");
+        return holds(request.head(), field) ? Optional.empty() : Optional.of("the form has expired; reload the page");
     }
 
     /// Exact Origin, which every browser sends with an unsafe request; Fetch Metadata can only speak against it.
     public static Optional<String> foreign(RequestHead head) {
         var origins = head.headers("Origin");
         if (origins.size() != 1 || !origins.getFirst().equals(OriginCookie.originOf(head)))
-            return Optional.of("the request comes from elsewhere (Origin)");
+            return Optional.of("cross-origin request rejected (Origin header)");
         Optional<String> site = head.header("Sec-Fetch-Site");
         if (site.isPresent() && !FROM_US.contains(site.get()))
-            return Optional.of("the request comes from elsewhere (Sec-Fetch-Site)");
+            return Optional.of("cross-origin request rejected (Sec-Fetch-Site header)");
         return Optional.empty();
     }
 

@@ -9,7 +9,7 @@ import org.carrel.domain.user.Claims;
 public interface Enrolments {
     /// Where no provider is named there is nobody to come.
     Enrolments NONE = (claims, _) ->
-            new Enrolled.Refused("nobody signs in by " + claims.subject().provider() + " here");
+            new Enrolled.Refused("sign-in with " + claims.subject().provider() + " is not configured");
 
     /// Somebody who has just proved to be this. Known again by the subject, whatever their name is by now. Returns when
     /// the other nodes know it too, so that the next request may go to any.

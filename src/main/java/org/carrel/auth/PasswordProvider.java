@@ -23,7 +23,7 @@ public interface PasswordProvider extends Authenticator, SubjectLookup, Provider
                     .getConstructor(ProviderId.class, LdapSettings.class, InstantSource.class)
                     .newInstance(id, settings, time);
         } catch (ReflectiveOperationException | LinkageError missing) {
-            throw new IOException("the library for LDAP isn't installed: " + missing, missing);
+            throw new IOException("the LDAP library is not installed: " + missing, missing);
         }
     }
 

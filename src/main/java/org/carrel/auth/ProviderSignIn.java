@@ -99,7 +99,7 @@ public final class ProviderSignIn {
                     head.scheme(), cookie(attempt.state()), signer.sign(PURPOSE, attempt.text()), PATIENCE));
             return Optional.of(new Leading(there, cookies));
         } catch (IOException unusable) {
-            LOG.warn("no way to a provider provider={} because=\"{}\"", provider.id(), unusable.getMessage());
+            LOG.warn("could not reach identity provider provider={} because=\"{}\"", provider.id(), unusable.getMessage());
             return Optional.empty();
         }
     }
@@ -234,7 +234,7 @@ public final class ProviderSignIn {
             return provider.get().signOut(known[1], ours(provider.get()).signedOut());
         } catch (IOException silent) {
             LOG.warn(
-                    "signed out here, but not at the provider provider={} because=\"{}\"",
+                    "user signed out of Carrel, but could not be signed out at" + " the identity provider provider={} because=\"{}\"",
                     known[0],
                     silent.getMessage());
             return Optional.empty();
@@ -249,11 +249,11 @@ public final class ProviderSignIn {
         try {
             session = provider.endedSession(logoutToken);
         } catch (IOException unfit) {
-            LOG.warn("a sign-out isn't believed provider={} because=\"{}\"", provider.id(), unfit.getMessage());
+            LOG.warn("invalid back-channel logout request rejected provider={} because=\"{}\"", provider.id(), unfit.getMessage());
             return false;
         }
         revocations.revoke(ProviderSession.mark(provider.id(), session));
-        LOG.info("signed out by the provider provider={}", provider.id());
+        LOG.info("user signed out by identity provider provider={}", provider.id());
         return true;
     }
 }

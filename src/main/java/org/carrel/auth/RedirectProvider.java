@@ -40,7 +40,7 @@ public interface RedirectProvider extends SubjectLookup, ProviderCheck {
     /// Only people themselves can ask it.
     @Override
     default Told tell(String name) {
-        return new Told.Untold("it tells of somebody when they sign in");
+        return new Told.Untold("this identity provider returns user details only when the user signs in");
     }
 
     sealed interface Verdict {

@@ -108,7 +108,7 @@ public final class Revocations implements AutoCloseable {
         } catch (IOException failed) {
             if (!WriteFault.isOfDisk(failed)) throw failed;
             LOG.error(
-                    "sign-outs not written, a restart would forget them file={} because=\"{}\" next=\"make room there\"",
+                    "could not save sign-outs, so they will be lost on restart" + " file={} because=\"{}\" next=\"free up disk space\"",
                     file,
                     WriteFault.reason(failed));
         }
@@ -119,7 +119,7 @@ public final class Revocations implements AutoCloseable {
         Instant forgotten = clock.instant().minus(KEPT);
         StringBuilder lines = new StringBuilder();
         ended.forEach((login, when) -> {
-            if (!LOGIN.matcher(login).matches()) throw new IllegalArgumentException("no name of a sign-in");
+            if (!LOGIN.matcher(login).matches()) throw new IllegalArgumentException("invalid sign-in ID");
             if (when.isBefore(forgotten) || revoked.putIfAbsent(login, when) != null) return;
             ofUsers.learn(login, when);
             tell(login, when);
@@ -176,7 +176,7 @@ public final class Revocations implements AutoCloseable {
         String[] parts = line.split(" ", -1);
         try {
             Instant when = Instant.ofEpochSecond(Long.parseLong(parts[0]));
-            if (parts.length != 2) throw new NumberFormatException("two fields");
+            if (parts.length != 2) throw new NumberFormatException("expected two fields");
             if (parts[1].equals(ALL_BEFORE)) allBefore = when;
             else {
                 revoked.put(parts[1], when);
@@ -184,7 +184,7 @@ public final class Revocations implements AutoCloseable {
             }
         } catch (NumberFormatException damaged) {
             throw new IOException(
-                    file + " is damaged; delete it together with the key file, then all sign in anew", damaged);
+                    file + " is damaged; delete it together with the key file." + " All users will then have to sign in again", damaged);
         }
     }
 

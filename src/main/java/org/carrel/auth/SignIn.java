@@ -193,7 +193,7 @@ public final class SignIn {
     private Verdict verdict(Authenticator way, Credentials credentials) throws InterruptedException {
         if (!(way instanceof PasswordProvider)) return way.authenticate(credentials);
         if (!placesElsewhere.tryAcquire())
-            return new Verdict.Unreachable(MAX_ELSEWHERE + " people wait for directories already");
+            return new Verdict.Unreachable(MAX_ELSEWHERE + " sign-ins are already waiting for identity providers");
         try {
             return way.authenticate(credentials);
         } finally {
@@ -205,8 +205,8 @@ public final class SignIn {
         try {
             return enrolments.enrol(claims, refreshToken);
         } catch (IOException disk) {
-            LOG.error("nobody new can be written down user={}", shown(claims.username()), disk);
-            return new Enrolled.Refused("You can't be written down as a user just now; tell an administrator.");
+            LOG.error("could not save new user user={}", shown(claims.username()), disk);
+            return new Enrolled.Refused("Your account could not be saved. Contact an administrator.");
         }
     }
 

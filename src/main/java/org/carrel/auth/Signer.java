@@ -66,10 +66,10 @@ public final class Signer {
                 keys.putIfAbsent(parts[0], mac(key));
             } catch (IllegalArgumentException _) {
                 throw new IOException(
-                        file + " holds a line that is no key; delete it to make a new one (all sign in anew)");
+                        file + " contains an invalid key; delete the file to generate a" + " new key. All users will then have to sign in again");
             }
         }
-        if (keys.isEmpty()) throw new IOException(file + " holds no key; delete it to make a new one");
+        if (keys.isEmpty()) throw new IOException(file + " contains no key; delete the file to generate a new key");
         return new Signer(keys);
     }
 

@@ -112,7 +112,7 @@ public final class Tokens {
                     revoked.put(token.digest(), token);
                 return new Tokens(file, clock, log, Map.copyOf(found), Map.copyOf(revoked));
             } catch (IOException | RuntimeException damaged) {
-                throw new IOException(file + " can't be read; deleting it revokes all tokens", damaged);
+                throw new IOException(file + " can't be read; deleting the file revokes all tokens", damaged);
             }
         }
         return new Tokens(file, clock, log, Map.of(), Map.of());
@@ -133,7 +133,7 @@ public final class Tokens {
     /// @return without the token; empty when there is such a one, or was
     public synchronized Optional<TokenAnswer> take(UserId user, Set<Scope> scopes, Duration life, String digest)
             throws IOException {
-        require(DIGEST.matcher(digest).matches(), "no digest of a token");
+        require(DIGEST.matcher(digest).matches(), "invalid token digest");
         return Stream.of(digest, forPublishing(digest)).anyMatch(this::isOrWas)
                 ? Optional.empty()
                 : Optional.of(keep(user, scopes, life, keptAs(digest, scopes), Optional.empty()));
@@ -141,7 +141,7 @@ public final class Tokens {
 
     /// The same for one that is no secret: its client signs each request. It is for publishing, and lives for 365 days.
     public synchronized Optional<TokenAnswer> takeSigned(UserId user, String digest, ClientKey key) throws IOException {
-        require(DIGEST.matcher(digest).matches(), "no digest of a token");
+        require(DIGEST.matcher(digest).matches(), "invalid token digest");
         return isOrWas(forSigning(digest))
                 ? Optional.empty()
                 : Optional.of(keep(user, Set.of(Scope.PUBLISH), LONGEST, forSigning(digest), Optional.of(key)));
@@ -168,8 +168,8 @@ public final class Tokens {
 
     private synchronized TokenAnswer keep(
             UserId user, Set<Scope> scopes, Duration life, String digest, Optional<ClientKey> key) throws IOException {
-        require(!scopes.isEmpty(), "a token needs a scope");
-        require(life.compareTo(SHORTEST) >= 0 && life.compareTo(LONGEST) <= 0, "a token lives from 60 s to 365 days");
+        require(!scopes.isEmpty(), "a token must have at least one scope");
+        require(life.compareTo(SHORTEST) >= 0 && life.compareTo(LONGEST) <= 0, "a token's lifetime must be from 60 seconds to 365 days");
         Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
         Map<String, Stored> next = unexpired(byDigest);
         Map<String, Stored> gone = unexpired(revoked);
@@ -182,7 +182,7 @@ public final class Tokens {
                 next.remove(first.digest());
                 gone.put(first.digest(), first);
             }
-        if (next.size() >= MAX) throw new IOException("there are " + MAX + " tokens; revoke some first");
+        if (next.size() >= MAX) throw new IOException("the limit of " + MAX + " tokens has been reached; revoke some tokens first");
         List<String> words = scopes.stream().map(Scope::word).sorted().toList();
         next.put(
                 digest,
@@ -297,8 +297,8 @@ public final class Tokens {
 
     /// @throws IllegalArgumentException when it can't be one of ours
     static Stored stored(Fact.Token told) {
-        require(DIGEST.matcher(told.digest()).matches(), "no digest of a token");
-        require(!told.expires().isAfter(told.created().plus(LONGEST)), "a token lives for 365 days at most");
+        require(DIGEST.matcher(told.digest()).matches(), "invalid token digest");
+        require(!told.expires().isAfter(told.created().plus(LONGEST)), "a token's lifetime must be at most 365 days");
         List<String> words = told.scopes().stream()
                 .filter(it -> Scope.of(it).isPresent())
                 .sorted()

@@ -74,7 +74,7 @@ public final class Archive {
         });
         for (Whole said : checked.end().parts())
             if (!said.equals(found.get(said.name())))
-                throw new IOException("the archive is damaged: " + said.name() + " is not what was written");
+                throw new IOException("the archive is damaged: " + said.name() + " does not match its checksum");
         return checked;
     }
 
@@ -84,20 +84,20 @@ public final class Archive {
         TarInput tar = new TarInput(unpacked);
         Optional<TarEntry> entry = tar.next();
         if (entry.isEmpty() || !entry.get().name().equals(MANIFEST))
-            throw new IOException("it is no backup of Carrel's");
+            throw new IOException("the file is not a Carrel backup");
         Manifest manifest = json(tar, Manifest.class);
         if (manifest.format() != FORMAT)
-            throw new IOException("it was made by a later Carrel; restore it with that version or a newer one");
+            throw new IOException("the backup was created by a newer version of Carrel;" + " restore it with that version or a later one");
         entry = tar.next();
         while (entry.isPresent() && !entry.get().name().equals(END)) {
             String name = entry.get().name();
             int piece = name.lastIndexOf('/');
-            if (piece < 0) throw new IOException("the archive is damaged: it has no part " + name);
+            if (piece < 0) throw new IOException("the archive is damaged: unexpected entry " + name);
             PartInput part = new PartInput(tar, name.substring(0, piece));
             taker.take(part.name, part);
             entry = part.behind();
         }
-        if (entry.isEmpty()) throw new IOException("the archive has no end: the backup was broken off");
+        if (entry.isEmpty()) throw new IOException("the archive is incomplete, because the backup was interrupted");
         End end = json(tar, End.class);
         // what proves that nothing was changed stands at the very end
         unpacked.transferTo(OutputStream.nullOutputStream());
@@ -107,7 +107,7 @@ public final class Archive {
 
     private static <T> T json(InputStream from, Class<T> type) throws IOException {
         byte[] bytes = from.readNBytes(JSON_MOST + 1);
-        if (bytes.length > JSON_MOST) throw new IOException("the archive is damaged: its list is too long");
+        if (bytes.length > JSON_MOST) throw new IOException("the archive is damaged: its manifest is too large");
         return Json.readAnswer(bytes, type);
     }
 

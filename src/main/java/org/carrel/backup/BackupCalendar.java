@@ -78,12 +78,11 @@ public final class BackupCalendar implements Troubles, AutoCloseable {
             if (isDue()) make();
             return true;
         } catch (IOException | RuntimeException failed) {
-            log.error("backup failed to={} cause=\"{}\"", plan.to(), failed.toString());
+            log.error("could not create backup to={} cause=\"{}\"", plan.to(), failed.toString());
             trouble = Optional.of(new Trouble(
                     "backup",
-                    "no backup could be written to " + plan.to() + ": " + why(failed),
-                    "mend it; the directory must belong to the user Carrel runs as. The next try is in an hour, or make"
-                            + " one now: carrel backup FILE"));
+                    "could not write a backup to " + plan.to() + ": " + why(failed),
+                    "fix the cause, and check that the directory is owned by the user that Carrel runs as." + " Carrel tries again in one hour; to create a backup now, run: carrel backup FILE"));
             return false;
         }
     }
@@ -119,19 +118,19 @@ public final class BackupCalendar implements Troubles, AutoCloseable {
             Files.deleteIfExists(unfinished);
         }
         log.info(
-                "backup made file={} bytes={} missing={} took_s={}",
+                "backup created file={} bytes={} missing={} took_s={}",
                 file,
                 Files.size(file),
                 missing.size(),
                 Duration.between(began, time.instant()).toSeconds());
-        missing.forEach(what -> log.warn("not in the backup: {}", what));
+        missing.forEach(what -> log.warn("backup is incomplete: {}", what));
         trouble = missing.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Trouble(
                         "backup",
-                        "the backup " + file + " isn't whole: " + missing.getFirst()
+                        "the backup " + file + " is incomplete: " + missing.getFirst()
                                 + (missing.size() == 1 ? "" : ", and " + (missing.size() - 1) + " more"),
-                        "the log names all; when it is mended, make one now: carrel backup FILE"));
+                        "see the log for everything that is missing; after fixing the" + " cause, create a new backup with: carrel backup FILE"));
         deleteOld();
     }
 

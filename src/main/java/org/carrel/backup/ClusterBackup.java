@@ -127,7 +127,7 @@ public final class ClusterBackup implements Part {
                     .sorted(Comparator.comparing(each -> each.name().value()))
                     .toList())
                 if (other.state() == OtherNode.State.UNREACHABLE)
-                    missing.add(silent(other.name(), "it is out of reach"));
+                    missing.add(silent(other.name(), "the node is unreachable"));
                 else if (!names.contains(other.name())) names.add(other.name());
             Map<NodeName, Content> contents = new LinkedHashMap<>();
             boolean hasSharedHomes = false;
@@ -152,7 +152,7 @@ public final class ClusterBackup implements Part {
             });
             List<String> said = new ArrayList<>();
             beside.forEach(
-                    (node, users) -> said.add("the files of " + some(users) + " are not in it: they are on " + node));
+                    (node, users) -> said.add("the home directories of " + some(users) + " were not backed up, because they are on " + node));
             return said;
         }
 
@@ -163,7 +163,7 @@ public final class ClusterBackup implements Part {
         }
 
         private static String silent(NodeName name, String why) {
-            return "nothing of " + name + " is in it: " + why;
+            return "node " + name + " was not backed up: " + why;
         }
 
         private static Content withoutHomes(Content content) {
@@ -181,7 +181,7 @@ public final class ClusterBackup implements Part {
             int failures = 0;
             for (String part : parts) {
                 if (failures == FAILURES_MOST) {
-                    missing.add(name + ": " + part + " and what follows it were given up");
+                    missing.add(name + ": " + part + " and all later parts were skipped after repeated failures");
                     return;
                 }
                 failures = part(name + "/" + part, nodes.at(name).backup(), part) ? 0 : failures + 1;
@@ -199,7 +199,7 @@ public final class ClusterBackup implements Part {
                 Piece piece = next.get();
                 empty = piece.bytes().length == 0 ? empty + 1 : 0;
                 if (empty > EMPTY_MOST) {
-                    missing.add(name + " is not in it: its disk gives nothing");
+                    missing.add(name + " was not backed up: the disk is not responding");
                     return false;
                 }
                 tar.add(String.format(Locale.ROOT, "%s/%06d", name, number), piece.bytes(), time.instant());
@@ -235,7 +235,7 @@ public final class ClusterBackup implements Part {
                         // what comes later may only say that it was given up
                         if (why.isEmpty()) why = String.valueOf(failed.getMessage());
                     }
-                missing.add(name + " is not in it: " + why);
+                missing.add(name + " was not backed up: " + why);
                 return Optional.empty();
             }
         }

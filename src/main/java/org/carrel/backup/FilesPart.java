@@ -77,7 +77,7 @@ public record FilesPart(List<Path> paths, Predicate<Path> left) implements Part 
             try (SeekableByteChannel opened = Files.newByteChannel(file, how)) {
                 TarEntry entry = TarEntry.of(file, TarEntry.Type.FILE, links).withSize(opened.size());
                 if (!tar.add(entry, Channels.newInputStream(opened)) && missing.size() < MISSING_MOST)
-                    missing.add(file + " became shorter while it was read");
+                    missing.add(file + " was truncated while it was being backed up");
             } catch (NoSuchFileException gone) {
                 // before anything of it was written
             } catch (FileSystemException unreadable) {
@@ -87,8 +87,7 @@ public record FilesPart(List<Path> paths, Predicate<Path> left) implements Part 
 
         private void missing(Path path, FileSystemException why) {
             if (missing.size() < MISSING_MOST)
-                missing.add(path + " can't be read by the user Carrel runs as ("
-                        + why.getClass().getSimpleName() + "); change its owner or its mode");
+                missing.add(path + " is not readable by the user that Carrel runs as (" + why.getClass().getSimpleName() + "); change its owner or permissions");
         }
     }
 }

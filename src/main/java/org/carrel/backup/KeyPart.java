@@ -27,8 +27,7 @@ public record KeyPart(Map<String, byte[]> files) implements Part {
         tar.end();
         return files.isEmpty()
                 ? List.of(
-                        "this node joined by a token and hasn't the cluster's private key; make the backup on one that"
-                                + " has it, where `carrel init` was run")
+                        "this node joined with a token and does not have the cluster's private key; create the" + " backup on a node that has the key, such as the node where `carrel init` was run")
                 : List.of();
     }
 
@@ -38,7 +37,7 @@ public record KeyPart(Map<String, byte[]> files) implements Part {
         for (Optional<TarEntry> entry = tar.next(); entry.isPresent(); entry = tar.next()) {
             String name = entry.get().name();
             if (!name.matches("[a-z.]{1,20}") || entry.get().size() > FILE_MOST)
-                throw new IOException("the archive is damaged: " + name + " is no file of a cluster's key");
+                throw new IOException("the archive is damaged: " + name + " is not a valid cluster key file");
             files.put(name, tar.readAllBytes());
         }
         return new KeyPart(files);

@@ -60,8 +60,7 @@ public final class NodeBackup implements BackupDesk, AutoCloseable {
             if (one.getValue().silence().compareTo(SILENCE_MOST) > 0
                     || open.size() == OPEN_MOST && one.getValue().isOver()) close(one.getKey());
         if (open.size() == OPEN_MOST)
-            throw new IOException("other backups are being made; wait until they are done, at most "
-                    + SILENCE_MOST.toMinutes() + " minutes for one that was broken off");
+            throw new IOException("too many backups are in progress; wait until they" + " finish. An interrupted backup times out after " + SILENCE_MOST.toMinutes() + " minutes");
         byte[] random = new byte[16];
         new SecureRandom().nextBytes(random);
         String name = HexFormat.of().formatHex(random);
@@ -73,7 +72,7 @@ public final class NodeBackup implements BackupDesk, AutoCloseable {
     @Override
     public Piece piece(String opened, long number) throws IOException, InterruptedException {
         OutgoingBytes part = open.get(opened);
-        if (part == null) throw new IOException("this part of the backup was given up; begin the backup anew");
+        if (part == null) throw new IOException("this part of the backup was canceled; start the backup again");
         try {
             OutgoingBytes.Piece piece = part.piece(number);
             return new Piece(piece.bytes(), piece.last(), piece.sum(), piece.missing());

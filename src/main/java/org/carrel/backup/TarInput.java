@@ -64,7 +64,7 @@ final class TarInput extends InputStream {
 
     private byte[] block() throws IOException {
         byte[] block = from.readNBytes(TarOutput.BLOCK);
-        if (block.length < TarOutput.BLOCK) throw new EOFException("the archive ends early");
+        if (block.length < TarOutput.BLOCK) throw new EOFException("the archive is truncated");
         if (block[0] == 0) return block;
         int sum = 0;
         for (int i = 0; i < block.length; i++) sum += i >= 148 && i < 156 ? ' ' : block[i] & 0xff;
@@ -117,7 +117,7 @@ final class TarInput extends InputStream {
         if (length == 0) return 0;
         if (left == 0) return -1;
         int read = from.read(into, offset, (int) Math.min(left, length));
-        if (read < 0) throw new EOFException("the archive ends early");
+        if (read < 0) throw new EOFException("the archive is truncated");
         left -= read;
         return read;
     }

@@ -15,14 +15,14 @@ final class AccountReader {
     static Optional<AccountRule> read(SectionReader section) {
         Map<String, String> accounts = section.texts(KEY);
         boolean isSound = accounts.size() <= AccountRule.MOST;
-        if (!isSound) section.error(KEY, "may name " + AccountRule.MOST + " users, not " + accounts.size());
+        if (!isSound) section.error(KEY, "can have at most " + AccountRule.MOST + " users, not " + accounts.size());
         for (Map.Entry<String, String> one : accounts.entrySet()) {
             if (!one.getKey().equals(AccountRule.EVERYBODY) && !UserId.isWellFormed(one.getKey())) {
-                section.error(KEY, "holds \"" + SettingsTree.shown(one.getKey()) + "\", which can't be a user's name");
+                section.error(KEY, "contains \"" + SettingsTree.shown(one.getKey()) + "\", which is not a valid user name");
                 isSound = false;
             }
             if (!AccountRule.isAccount(one.getValue())) {
-                section.error(KEY, "holds \"" + SettingsTree.shown(one.getValue()) + "\", which can't be an account");
+                section.error(KEY, "contains \"" + SettingsTree.shown(one.getValue()) + "\", which is not a valid system account name");
                 isSound = false;
             }
         }

@@ -106,7 +106,7 @@ final class AppReader {
     private static final List<String> FRONT_KEYS =
             List.of("allow", "connections", "per-client", "waiting", "wait", "stall", "grace", "tls-port", "client-ca");
     private static final Optional<Duration> VISITORS_IDLE = Optional.of(Duration.ofMinutes(15));
-    private static final String PERSONAL = "can't go with {user} in a volume: whose it is isn't known when it starts";
+    private static final String PERSONAL = "can't be used with {user} in a volume, because the session starts before its user is known";
     private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,127}");
     private static final Pattern SECRET = Pattern.compile("(?i).*(SECRET|PASSWORD|PASSWD|TOKEN|API_?KEY).*");
     private static final Pattern GROUP = Pattern.compile("[A-Za-z0-9_.@-]{1,64}");
@@ -160,28 +160,28 @@ final class AppReader {
         Optional<Container> container = containers.read(section);
         for (String key : List.of("rserver", "install"))
             if (contained && section.has(key))
-                section.error(key, "has no meaning for an app in a container, which brings what it needs");
+                section.error(key, "can't be used for a container app; the image must include everything that the app needs");
         if (contained && section.has("prepare"))
             section.error(
                     "prepare",
-                    "would run on the machine and not in the image: make an image that has what the app needs");
+                    "can't be used for a container app, because the command would run outside" + " the container; build an image that includes what the app needs");
         if (contained && launching.start() == StartMode.FORK)
-            section.error("start", "can't be fork for an app in a container: say ordinary, or leave out the image");
+            section.error("start", "can't be fork for a container app; set it to ordinary, or remove the image");
         Choices choices =
                 new ChoicesReader(demand, contained ? Optional.of(containers) : Optional.empty()).read(section);
         boolean isOnesOwn = launching.start() == StartMode.ORDINARY && launching.seats() == 1;
         if (section.has("choices") && (service.isPresent() || attachment.isPresent()))
-            section.error("choices", "has no meaning where no user begins a session that could be another one");
+            section.error("choices", "can't be used for a service or with rserver, because" + " users do not start their own process for such apps");
         for (String key : List.of("choices", "gpus"))
             if (section.has(key) && !isOnesOwn)
-                section.error(key, "can't go with start and seats, by which sessions have something in common");
+                section.error(key, "can't be used with forked or shared sessions (start, seats)");
         boolean personal =
                 container.stream().flatMap(box -> box.volumes().stream()).anyMatch(Volume::isPersonal);
         if (personal && launching.warm().isPresent()) section.error("warm", PERSONAL);
         if (personal && launching.seats() > 1) section.error("seats", PERSONAL);
         section.done();
         if (kind.isEmpty() && !section.has("kind"))
-            section.error("kind", "is missing; it is one of " + String.join(", ", kinds.names()));
+            section.error("kind", "is missing; set it to one of " + String.join(", ", kinds.names()));
         if (path.isPresent() && section.has("path") && !Files.isDirectory(Path.of(path.get())))
             section.warning("path", "is not a directory: " + path.get());
         Launching limited = resources
@@ -219,14 +219,13 @@ final class AppReader {
                 .filter(key -> section.has(key) && !OF_MACHINES.contains(key))
                 .toList();
         for (String key : misfits)
-            section.error(key, "has no meaning beside pool, which says what each user gets: a machine of that pool");
+            section.error(key, "can't be used with pool, because each user of this app gets a whole machine from the pool");
         List<String> names = pools.stream().map(PoolSettings::name).toList();
         Optional<String> pool = section.string("pool");
         if (pool.isPresent() && !names.isEmpty() && !names.contains(pool.get()))
             section.warning(
                     "pool",
-                    "names \"" + SettingsTree.shown(pool.get()) + "\", which is none of this file's pools"
-                            + Suggestion.hint(pool.get(), names) + "; another node must have it");
+                    "refers to the pool \"" + SettingsTree.shown(pool.get()) + "\", which must be defined on another node because it is not in this file" + Suggestion.hint(pool.get(), names));
         MachineApp app = new MachineApp(
                 id,
                 pool.orElse("?"),
@@ -266,15 +265,14 @@ final class AppReader {
             if (section.isEmptied(key))
                 section.warning(
                         key,
-                        "is empty, so the app is for administrators only; for everybody who signs in leave the line"
-                                + " out");
+                        "is empty, so only administrators can use the app;" + " remove this setting to allow all signed-in users");
         return new Audience(Set.of(), Set.of(Audience.ADMINISTRATORS), visitors);
     }
 
     private static SharingRules sharing(SectionReader section) {
         for (String key : List.of("share", "admins-enter"))
             if (section.has(key) && section.flag("service"))
-                section.error(key, "has no meaning for a service, which is nobody's own");
+                section.error(key, "can't be used for a service, because a service does not belong to a user");
         return new SharingRules(!section.has("share") || section.flag("share"), section.flag("admins-enter"));
     }
 
@@ -283,28 +281,28 @@ final class AppReader {
         Optional<Integer> most = section.value("visitors", AppReader::visitors);
         if (most.orElse(0) == 0) return Optional.empty();
         if (section.flag("service") || section.has("per-node"))
-            section.error("visitors", "has no meaning for a service; anonymous: true lets everybody use its copies");
+            section.error("visitors", "can't be used for a service; set anonymous: true to allow access without signing in");
         kind.filter(it -> kinds.has(it, KindTrait.NEEDS_ACCOUNT))
                 .ifPresent(it ->
-                        section.error("visitors", "can't be let in to apps of kind " + it + ", which need an account"));
+                        section.error("visitors", "can't be used for apps of kind " + it + ", which require users to sign in"));
         kind.filter(it -> kinds.has(it, KindTrait.RUNS_PROGRAMS))
-                .ifPresent(it -> section.warning("visitors", "lets anybody who comes run programs on this machine"));
+                .ifPresent(it -> section.warning("visitors", "allows anyone to run code on this node without signing in"));
         if (section.has("users") || section.has("groups"))
             section.warning(
                     "visitors",
-                    "lets everybody in who has no account, whatever users and groups say of those who have one");
+                    "allows anyone to use the app without signing in;" + " users and groups restrict only signed-in users");
         return Optional.of(new Visitors(most.get()));
     }
 
     private List<String> sites(SectionReader section, Optional<KindId> kind) {
         List<String> sites = section.list("embed", AppReader::site).orElse(List.of());
         if (sites.size() > Embedding.SITES_MOST)
-            section.error("embed", "holds more than " + Embedding.SITES_MOST + " sites");
+            section.error("embed", "can have at most " + Embedding.SITES_MOST + " sites");
         if (!sites.isEmpty() && (section.flag("service") || section.has("per-node")))
-            section.error("embed", "has no meaning for a service, which says by its own headers who may show it");
+            section.error("embed", "can't be used for a service; a service controls embedding with its own HTTP headers");
         kind.filter(it -> !sites.isEmpty() && kinds.has(it, KindTrait.NEEDS_ACCOUNT))
                 .ifPresent(
-                        it -> section.error("embed", "can't be had for apps of kind " + it + "; link to it instead"));
+                        it -> section.error("embed", "is not supported for apps of kind " + it + "; link to the app instead"));
         return sites.stream().limit(Embedding.SITES_MOST).toList();
     }
 
@@ -312,13 +310,13 @@ final class AppReader {
         if (word.equals("true")) return Visitors.MOST;
         if (word.equals("false")) return 0;
         if (!word.matches("[1-9]\\d{0,4}") || Integer.parseInt(word) > Visitors.MOST)
-            throw new InvalidValueException("must be true, false or how many at once, up to " + Visitors.MOST, word);
+            throw new InvalidValueException("must be true, false or a number of concurrent visitors up to " + Visitors.MOST, word);
         return Integer.parseInt(word);
     }
 
     private static String site(String text) {
         if (!Embedding.isSite(text))
-            throw new InvalidValueException("must hold addresses of sites such as https://www.example.org", text);
+            throw new InvalidValueException("must contain site URLs such as https://www.example.org", text);
         return text;
     }
 
@@ -327,11 +325,11 @@ final class AppReader {
         if (start == StartMode.ORDINARY) return start;
         if (kind.filter(known -> !kinds.has(known, KindTrait.FORKS)).isPresent())
             section.error(
-                    "start", "can be " + start.word() + " for kind " + kinds.namesWith(KindTrait.FORKS) + " only");
-        else if (service) section.error("start", "has no meaning for a service, whose copies run before anybody asks");
+                    "start", "can be " + start.word() + " only for apps of kind " + kinds.namesWith(KindTrait.FORKS));
+        else if (service) section.error("start", "can't be used for a service, because service replicas are not started on demand");
         else if (section.has("files") && section.flag("files"))
             section.error(
-                    "start", "can't be " + start.word() + " with files: true, since forked sessions aren't one user's");
+                    "start", "can't be " + start.word() + " with files: true, because forked sessions can't use a user's home directory");
         return start;
     }
 
@@ -349,24 +347,24 @@ final class AppReader {
         boolean anonymous = section.flag("anonymous");
         boolean trusted = section.flag("trusted");
         List<String> own = section.list("host", text -> hosts.claim(id, text)).orElse(List.of());
-        if (own.size() > HostClaims.MOST) section.error("host", "holds more than " + HostClaims.MOST + " names");
+        if (own.size() > HostClaims.MOST) section.error("host", "can have at most " + HostClaims.MOST + " host names");
         if (anonymous && (section.has("users") || section.has("groups")))
-            section.warning("anonymous", "lets everybody use it, whatever users and groups say");
+            section.warning("anonymous", "allows anyone to use the service, so users and groups have no effect");
         if (trusted && section.has("host"))
-            section.error("trusted", "has no meaning for a service with a host of its own: nothing else is there");
+            section.error("trusted", "can't be used with host, because a service with its own" + " host name is already isolated from the portal");
         if (service)
             for (String key :
                     section.has("port") ? List.of("idle-warning") : List.of("idle", "idle-warning", "max-life"))
-                if (section.has(key)) section.error(key, "has no meaning for a service, which is never idle");
+                if (section.has(key)) section.error(key, "can't be used for a service, because services have no idle timeout or maximum lifetime");
         if (service)
             for (String key : QuotaReader.KEYS)
                 if (section.has(key))
-                    section.error(key, "has no meaning for a service, of which carrel launch says how many run");
+                    section.error(key, "can't be used for a service; set the number of replicas with carrel launch");
         if (!service)
             for (String key : List.of("install", "anonymous", "host", "trusted", "port"))
-                if (section.has(key)) section.error(key, "has a meaning for services only: service: true");
+                if (section.has(key)) section.error(key, "can only be used for a service (service: true)");
         if (!section.has("port"))
-            for (String key : FRONT_KEYS) if (section.has(key)) section.error(key, "has a meaning with a port only");
+            for (String key : FRONT_KEYS) if (section.has(key)) section.error(key, "can only be used when port is set");
         Optional<FrontRules> front = section.has("port") ? Optional.of(front(section, base)) : Optional.empty();
         return service ? Optional.of(new Service(install, anonymous, own, trusted, perNode, front)) : Optional.empty();
     }
@@ -389,16 +387,16 @@ final class AppReader {
     private static Optional<FrontRules.Encrypted> encrypted(SectionReader section, Path base) {
         Optional<String> clients = section.value("client-ca", text -> path(text, base));
         if (!section.has("tls-port")) {
-            if (clients.isPresent()) section.error("client-ca", "has a meaning with a tls-port only");
+            if (clients.isPresent()) section.error("client-ca", "can only be used when tls-port is set");
             return Optional.empty();
         }
         int port = section.number("tls-port", 1, 65_535, FrontRules.DEFAULT_PORT);
         if (port == section.number("port", 1, 65_535, FrontRules.DEFAULT_PORT))
-            section.error("tls-port", "must be another one than port");
+            section.error("tls-port", "must be different from port");
         if (!section.has("users") && !section.has("groups"))
             section.warning(
                     "tls-port",
-                    "lets in nobody yet: it needs users or groups, since whoever comes may do anything in R");
+                    "refuses all connections until you set users or groups," + " because a connected client can run any R code");
         if (clients.isPresent() && !Files.isRegularFile(Path.of(clients.get())))
             section.warning("client-ca", "is not a file: " + clients.get());
         return Optional.of(new FrontRules.Encrypted(port, clients));
@@ -462,10 +460,10 @@ final class AppReader {
         for (String name : environment.keySet()) {
             if (!isVariable(name))
                 section.error(
-                        "env", "holds \"" + SettingsTree.shown(name) + "\", which can't be the name of a variable");
+                        "env", "contains \"" + SettingsTree.shown(name) + "\", which is not a valid environment variable name");
             else if (SECRET.matcher(name).matches())
                 section.warning(
-                        "env", "holds " + name + ": a variable is no place for secrets, they can be read in /proc");
+                        "env", "contains " + name + ", which looks like a secret; environment variables are not" + " safe for secrets, because they can be read in /proc");
         }
         return environment;
     }
@@ -492,7 +490,7 @@ final class AppReader {
 
     static String group(String text) {
         if (!GROUP.matcher(text).matches())
-            throw new InvalidValueException("must be the name of a group (" + GROUP + ")", text);
+            throw new InvalidValueException("must be a valid group name (" + GROUP + ")", text);
         return text;
     }
 

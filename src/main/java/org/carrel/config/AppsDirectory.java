@@ -48,7 +48,7 @@ final class AppsDirectory {
             if (!looksLikeAnApp(child)) {
                 findings.warning(
                         SourcePosition.of(child.toString()),
-                        "holds neither " + ShinyFiles.WANTED + ", nor " + FRAGMENT);
+                        "this directory is not an app: it contains neither " + ShinyFiles.WANTED + ", nor " + FRAGMENT);
                 continue;
             }
             Optional<AppId> id = id(name, child, findings);
@@ -56,7 +56,7 @@ final class AppsDirectory {
             if (taken.contains(id.get()))
                 findings.warning(
                         SourcePosition.of(child.toString()),
-                        "is left aside: the settings file defines an app " + name + " too");
+                        "this directory is ignored, because the settings file already defines an app named " + name);
             else all.add(new Found(id.get(), app(id.get(), child, findings)));
         }
         return all;
@@ -92,7 +92,7 @@ final class AppsDirectory {
             tree = YamlTree.file(fragment, fragment.toString(), own).orElse(tree);
         if (tree.get("path").isPresent())
             own.error(
-                    new SectionReader(tree, "", own).keyWhere("path"), "path can't be set here: it is this directory");
+                    new SectionReader(tree, "", own).keyWhere("path"), "path can't be set in this file; the app's path is the directory that contains the file");
         Given given = new Given(kind(child, tree), Optional.of(child.toString()));
         Optional<App> app = own.hasErrors()
                 ? Optional.empty()
@@ -108,7 +108,7 @@ final class AppsDirectory {
         } catch (IllegalArgumentException wrong) {
             findings.error(
                     SourcePosition.of(child.toString()),
-                    "its name becomes the app's, so it must be 1 to 40 of a-z 0-9 _ -, first a letter or digit");
+                    "the directory name is not a valid app name; use 1 to 40" + " characters (a-z, 0-9, _ and -), starting with a letter or digit");
             return Optional.empty();
         }
     }
@@ -125,10 +125,10 @@ final class AppsDirectory {
                     .toList();
             if (children.size() <= LOOKED_AT_MOST) return children;
             findings.error(
-                    SourcePosition.of(directory.toString()), "holds more than " + LOOKED_AT_MOST + " directories");
+                    SourcePosition.of(directory.toString()), "the apps directory can contain at most " + LOOKED_AT_MOST + " directories");
             return children.subList(0, LOOKED_AT_MOST);
         } catch (IOException | java.io.UncheckedIOException unreadable) {
-            findings.error(SourcePosition.of(directory.toString()), "can't be read: " + unreadable.getMessage());
+            findings.error(SourcePosition.of(directory.toString()), "could not read the apps directory: " + unreadable.getMessage());
             return List.of();
         }
     }
@@ -138,7 +138,7 @@ final class AppsDirectory {
             if (Files.getPosixFilePermissions(directory).contains(PosixFilePermission.OTHERS_WRITE))
                 findings.warning(
                         SourcePosition.of(directory.toString()),
-                        "can be written to by everybody on this machine, and what lies there is run by whoever starts it");
+                        "the apps directory is world-writable, so any account on this" + " machine can add code that Carrel's users will run");
         } catch (IOException | UnsupportedOperationException unknown) {
             // reading it will say more
         }

@@ -25,25 +25,23 @@ final class AttachmentReader {
         if (!section.has("rserver")) {
             for (String other : List.of("secure-cookie-key", "accounts"))
                 if (section.has(other))
-                    section.error(other, "has a meaning with rserver only: the server that runs already");
+                    section.error(other, "can only be used when rserver is set to the address of a running RStudio Server");
             return Optional.empty();
         }
         if (kind.isPresent() && !kinds.has(kind.get(), KindTrait.ATTACHES) || service) {
             section.error(
                     "rserver",
-                    "has a meaning for users' apps of the kind " + kinds.namesWith(KindTrait.ATTACHES) + " only");
+                    "can only be used for apps of kind " + kinds.namesWith(KindTrait.ATTACHES) + " that are not services");
             return Optional.empty();
         }
         if (!section.has("secure-cookie-key"))
             section.error(
                     "rserver",
-                    "needs secure-cookie-key, the file by which rserver knows its users; usually"
-                            + " /var/lib/rstudio-server/secure-cookie-key, the same on all machines");
+                    "requires secure-cookie-key, the key file that RStudio Server uses" + " to authenticate users; the file is usually" + " /var/lib/rstudio-server/secure-cookie-key and must be the same on all nodes");
         if (accounts.filter(AccountRule::isEmpty).isPresent())
             section.error(
                     "rserver",
-                    "needs accounts, who has which account of the machine: {ada: alovelace}; {\"*\": \"*\"} gives"
-                            + " everybody the one of their own name");
+                    "requires accounts, which maps users to system accounts, such as {ada:" + " alovelace}; {\"*\": \"*\"} maps every user to the account with the same name");
         if (server.isEmpty()
                 || key.isEmpty()
                 || accounts.filter(rule -> !rule.isEmpty()).isEmpty()) return Optional.empty();
@@ -55,8 +53,7 @@ final class AttachmentReader {
         Matcher port = LOOPBACK.matcher(text);
         if (!port.matches() || !isPort(Integer.parseInt(port.group(1))))
             throw new InvalidValueException(
-                    "must be the path of a socket (www-socket) or a port of loopback, as"
-                            + " /run/rstudio-server/rserver.sock or 127.0.0.1:8787",
+                    "must be a socket path (www-socket) or a loopback port, such" + " as /run/rstudio-server/rserver.sock or 127.0.0.1:8787",
                     text);
         return new Endpoint.Tcp(Integer.parseInt(port.group(1)));
     }

@@ -23,7 +23,7 @@ public record BackupSettings(Path to, String recipient, LocalTime at, Duration e
         Optional<String> recipient = section.value("recipient", BackupSettings::recipient);
         for (String key : new String[] {"to", "recipient"})
             if (!section.has(key))
-                section.error(key, "is missing; backups need a directory and the public key they are encrypted for");
+                section.error(key, "is missing; backups require a target directory (to)" + " and a public key for encryption (recipient)");
         LocalTime at = section.value("at", BackupSettings::time).orElse(USUAL_TIME);
         Duration every = section.duration("every", Duration.ofHours(1), Duration.ofDays(31), Duration.ofDays(1));
         int keep = section.number("keep", 1, 1000, USUAL_KEEP);
@@ -38,7 +38,7 @@ public record BackupSettings(Path to, String recipient, LocalTime at, Duration e
             Lock.of(text);
             return text;
         } catch (IllegalArgumentException unfit) {
-            throw new InvalidValueException("must be a public key as age-keygen prints it, age1…", text);
+            throw new InvalidValueException("must be a public key from age-keygen (age1…)", text);
         }
     }
 

@@ -31,7 +31,7 @@ final class CalendarReader {
             int weeks = section.number("weeks", 1, WEEKS_MOST, 1);
             for (String key : List.of("from", "until", "users"))
                 if (!section.has(key))
-                    section.error(key, "is missing; an entry says from when until when how many users come");
+                    section.error(key, "is missing; each calendar entry requires from, until and users");
             section.done();
             if (from.isEmpty() || until.isEmpty()) continue;
             if (!from.get().isBefore(until.get())) {
@@ -46,7 +46,7 @@ final class CalendarReader {
                         users));
         }
         if (all.size() <= ENTRIES_MOST) return all;
-        holder.error("calendar", "holds more than " + ENTRIES_MOST + " entries, each week of one counted");
+        holder.error("calendar", "can have at most " + ENTRIES_MOST + " entries; each week of a repeating entry counts as one entry");
         return List.of();
     }
 
@@ -54,7 +54,7 @@ final class CalendarReader {
         try {
             return LocalDateTime.parse(text.replace(' ', 'T'));
         } catch (DateTimeParseException notOne) {
-            throw new InvalidValueException("must be a time of this machine's clock such as 2026-10-05T09:00", text);
+            throw new InvalidValueException("must be a local date and time such as 2026-10-05T09:00", text);
         }
     }
 

@@ -91,7 +91,7 @@ public final class Check {
                 looks.closed(configuration.path())
                         .ifPresent(closed -> more.warning(
                                 SourcePosition.of(configuration.name()),
-                                closed.sentence() + "; as it is, changes of apps count from a restart on only"));
+                                closed.sentence() + "; until then, changes to apps take effect only after a restart"));
             users(usable.settings(), apps, looks, more);
             for (ProviderSettings provider : usable.settings().providers())
                 provider(provider, SourcePosition.of(configuration.name()), looks, more);
@@ -105,17 +105,17 @@ public final class Check {
                             .isPresent())
                         more.error(
                                 SourcePosition.of(configuration.name()),
-                                "apps." + app.id() + ".tls-port needs a certificate: tls: {certificate: …, key: …}");
+                                "apps." + app.id() + ".tls-port requires a certificate; add tls: {certificate: …, key: …}");
             for (App app : apps)
                 looks.obstacle(app)
                         .filter(why -> app.source().isEmpty()) // its files aren't here yet
                         .ifPresent(why -> more.warning(
                                 SourcePosition.of(configuration.name()),
-                                "apps." + app.id() + " can't be started here: " + why));
+                                "apps." + app.id() + " can't be started on this node: " + why));
             looks.unlimited()
                     .ifPresent(why -> more.warning(
                             SourcePosition.of(configuration.name()),
-                            "sessions can't be held to their `memory` here: " + why));
+                            "memory limits for sessions can't be enforced on this node: " + why));
             for (String why : looks.withoutAccounts(usable.settings().accounts()))
                 more.warning(SourcePosition.of(configuration.name()), why);
             usable.settings()
@@ -128,7 +128,7 @@ public final class Check {
                 looks.noReplicas()
                         .ifPresent(why -> more.warning(
                                 SourcePosition.of(configuration.name()),
-                                "users' files aren't copied to a second machine: " + why));
+                                "home directories are not replicated to a second node: " + why));
             report = report.plus(more.report());
             summary = summary(usable.settings(), apps);
         }
@@ -147,7 +147,7 @@ public final class Check {
         if (!Files.exists(file)) {
             findings.error(
                     sourcePosition,
-                    "there is no users file, so nobody could sign in; make one with: htpasswd -nB NAME >> " + file);
+                    "the users file does not exist; create an empty file, start Carrel, and add" + " users with carrel user add NAME. To create the file, run: touch " + file);
             return;
         }
         People people = looks.users(file);
@@ -156,8 +156,8 @@ public final class Check {
         if (people.all().isEmpty())
             findings.warning(
                     sourcePosition,
-                    "names no user, so only people can sign in whom a provider knows, or who were added with: carrel user"
-                            + " add NAME");
+                    "there are no users yet, so only users of an identity provider can sign in;"
+ + " add a user with: carrel user add NAME");
         else {
             for (App app : apps)
                 if (!app.service().map(Service::anonymous).orElse(false))
@@ -171,8 +171,7 @@ public final class Check {
             else
                 findings.warning(
                         sourcePosition,
-                        closed.sentence() + "; each start of Carrel does that, but one that runs keeps the users of"
-                                + " before");
+                        closed.sentence() + "; Carrel fixes this each time it starts, but until then a" + " running Carrel does not see changes to the users file");
         });
     }
 
@@ -191,8 +190,8 @@ public final class Check {
                 .toList();
         findings.warning(
                 sourcePosition,
-                "has nobody of those for whom apps." + app + " is (" + String.join(", ", named)
-                        + "), so only administrators may start it");
+                "apps." + app + " is restricted to " + String.join(", ", named) + ", but nobody in the users file matches; check the spelling, or only administrators"
+ + " may be able to start the app");
     }
 
     /// Its servers may only be away for a while, so nothing here is an error.
@@ -202,7 +201,7 @@ public final class Check {
             looks.closed(file)
                     .ifPresent(closed -> findings.warning(SourcePosition.of(file.toString()), closed.sentence()));
         for (String fault : looks.faults(provider))
-            findings.warning(where, "nobody can sign in by sign-in.providers." + provider.id() + ": " + fault);
+            findings.warning(where, "users can't sign in with sign-in.providers." + provider.id() + ": " + fault);
     }
 
     /// It is read again and again, so what is wrong now may come right, and nothing waits for it.
@@ -211,13 +210,13 @@ public final class Check {
         Optional<Reader.Obstacle> closed = looks.closed(file);
         if (!Files.exists(file))
             findings.warning(
-                    sourcePosition, "is not there, so no other machine is looked for by it; it is read when it comes");
+                    sourcePosition, "the peers file does not exist; Carrel will read it as soon as it is created");
         else if (closed.isPresent())
             findings.warning(sourcePosition, closed.get().sentence());
         else {
             Contents contents = looks.peers(file);
             tell(file, contents.faults(), findings);
-            if (contents.count() == 0) findings.warning(sourcePosition, "names no machine");
+            if (contents.count() == 0) findings.warning(sourcePosition, "the peers file lists no nodes");
         }
     }
 
@@ -227,7 +226,7 @@ public final class Check {
             else
                 findings.warning(
                         new SourcePosition(file.toString(), fault.line(), 1),
-                        fault.what() + "; the line doesn't count");
+                        fault.what() + "; this line is ignored");
         }
     }
 
@@ -242,7 +241,7 @@ public final class Check {
             if (Instant.now().plus(SOON).isAfter(ends))
                 findings.warning(
                         SourcePosition.of(tls.certificate().toString()),
-                        "ends at " + ends + "; renew it, and it is taken up without a restart");
+                        "the certificate expires at " + ends + "; renew it, and Carrel loads the new certificate without a restart");
         } catch (ServerKey.UnusableException unusable) {
             findings.error(SourcePosition.of(unusable.file().toString()), unusable.why());
         }
@@ -266,14 +265,14 @@ public final class Check {
 
     private static String summary(Settings settings, List<App> apps) {
         String origins = settings.contentDomain()
-                .map(domain -> "each session on its own origin below *." + domain)
-                .orElse("path mode: all sessions share the portal's origin, for trusted apps only");
-        return "  listens at "
+                .map(domain -> "each session has its own origin under *." + domain)
+                .orElse("path mode: all sessions share the portal's origin, which is safe only for trusted apps");
+        return "  listens on "
                 + String.join(
                         ", ", settings.listen().stream().map(Object::toString).toList()) + "\n  "
-                + origins + "\n  node " + settings.node().name() + " gives "
+                + origins + "\n  node " + settings.node().name() + " provides "
                 + Quantities.words(settings.node().capacity().total().memoryBytes() >> 20 << 20) + " of memory and "
-                + settings.node().capacity().total().cpuMillis() / 1000.0 + " cores to at most "
+                + settings.node().capacity().total().cpuMillis() / 1000.0 + " cores for at most "
                 + settings.node().capacity().sessions() + " sessions\n  apps: "
                 + Stream.concat(
                                 apps.stream().map(app -> app.id() + " (" + app.kind() + ")"),
@@ -286,11 +285,11 @@ public final class Check {
                 + pools(settings)
                 + settings.faces()
                         .maat()
-                        .map(maat -> "\n  answers balancers of Maât at " + maat.listen() + ", counting processes named "
+                        .map(maat -> "\n  serves Maât load balancers on " + maat.listen() + ", counting processes named "
                                 + maat.process())
                         .orElse("")
-                + (settings.faces().shinyProxy() ? "\n  answers as ShinyProxy did" : "")
-                + "\n  who did what is written to " + settings.stateDirectory().resolve("audit/audit.jsonl") + "\n";
+                + (settings.faces().shinyProxy() ? "\n  ShinyProxy compatibility is enabled" : "")
+                + "\n  audit log: " + settings.stateDirectory().resolve("audit/audit.jsonl") + "\n";
     }
 
     /// Nothing here can see whether they do it, and without it everybody can be anybody.
@@ -298,15 +297,15 @@ public final class Check {
         StringBuilder text = new StringBuilder();
         for (ProviderSettings provider : settings.providers())
             if (provider.way() instanceof HeaderSettings way)
-                text.append("\n  believes ")
+                text.append("\n  trusts the proxies at ")
                         .append(way.from().stream().map(Object::toString).collect(Collectors.joining(", ")))
-                        .append(" who people are, by sign-in.providers.")
+                        .append(" to identify users for sign-in.providers.")
                         .append(provider.id())
-                        .append("; a proxy there must replace what browsers send as ")
+                        .append("; each proxy must overwrite the request headers ")
                         .append(way.user())
                         .append(" and ")
                         .append(way.groups())
-                        .append(", at each place that leads to Carrel. In nginx:\n    proxy_set_header ")
+                        .append(" in every location that forwards to Carrel. In nginx:\n    proxy_set_header ")
                         .append(way.user())
                         .append(" $remote_user;\n    proxy_set_header ")
                         .append(way.groups())
@@ -316,7 +315,7 @@ public final class Check {
 
     private static String groups(Settings settings) {
         if (settings.groups().rules().isEmpty()) return "";
-        return "\n  of a user's groups the most generous counts, and beside it what the app says:\n"
+        return "\n  group limits (a user gets the most generous limit among" + " their groups, and the app's limits also apply):\n"
                 + settings.groups().rules().entrySet().stream()
                         .sorted(Map.Entry.comparingByKey())
                         .map(group -> "    " + group.getKey() + ": " + words(group.getValue()))
@@ -329,12 +328,12 @@ public final class Check {
             if (provider.way() instanceof OidcSettings oidc) {
                 ProviderAddresses ours =
                         new ProviderAddresses(oidc.portal().orElseGet(settings::portal), provider.id());
-                text.append("\n  to be registered for sign-in.providers.").append(provider.id());
+                text.append("\n  register these URLs for sign-in.providers.").append(provider.id());
                 text.append(" at ").append(oidc.issuer()).append(":\n    redirect URI: ");
                 text.append(ours.callback())
-                        .append("\n    after the sign-out: ")
+                        .append("\n    post-logout redirect URI: ")
                         .append(ours.signedOut());
-                text.append("\n    back-channel logout, with the session's id: ")
+                text.append("\n    back-channel logout URI (session ID required): ")
                         .append(ours.backChannel());
             }
         return text.toString();
@@ -352,15 +351,15 @@ public final class Check {
                     .append(pool.name())
                     .append(": up to ")
                     .append(amount(pool.rules().max(), "machine"))
-                    .append(" of EC2 (")
+                    .append(" on EC2 (")
                     .append(pool.rental().type())
                     .append(", ")
                     .append(pool.rental().image())
                     .append("), ")
                     .append(
                             pool.rental().agent().isPresent()
-                                    ? "at least " + pool.rules().minFree() + " free for who comes"
-                                    : "each launched when its user comes");
+                                    ? "at least " + pool.rules().minFree() + " kept ready for new users"
+                                    : "launched on demand");
         return text.toString();
     }
 

@@ -13,7 +13,7 @@ import org.carrel.domain.machine.Resources;
 
 /// Reads what users may choose of an app: `choices`.
 final class ChoicesReader {
-    private static final String SHAPE = "1 to 60 letters, digits, \".\", \"_\" and \"-\"";
+    private static final String SHAPE = "1 to 60 characters (letters, digits, \".\", \"_\" and \"-\")";
 
     private final Resources demand;
     private final Optional<ContainerReader> containers;
@@ -35,12 +35,11 @@ final class ChoicesReader {
                 section.get()
                         .error(
                                 name,
-                                "can't be chosen by that name; it is 1 to 30 of a-z 0-9 -, first a letter, and not to,"
-                                        + " on or ticket");
+                                "is not a valid choice name; use 1 to 30 characters (a-z, 0-9 and -), starting" + " with a letter. The names \"to\", \"on\" and \"ticket\" are reserved");
             else section.get().section(name).flatMap(one -> choice(name, one)).ifPresent(choices::add);
         }
         if (choices.size() <= Choices.MOST) return new Choices(choices, Selection.NONE);
-        app.error("choices", "holds more than " + Choices.MOST);
+        app.error("choices", "can have at most " + Choices.MOST + " choices");
         return Choices.NONE;
     }
 
@@ -53,29 +52,29 @@ final class ChoicesReader {
         if (options.isEmpty()) {
             section.error(
                     "options",
-                    "must hold what there is to choose from: [small, large], or a section with one for each");
+                    "must list the options, either as [small, large] or" + " as a section with one entry for each option");
             return Optional.empty();
         }
-        if (options.size() > Choice.OPTIONS_MOST) section.error("options", "holds more than " + Choice.OPTIONS_MOST);
+        if (options.size() > Choice.OPTIONS_MOST) section.error("options", "can have at most " + Choice.OPTIONS_MOST + " options");
         else if (options.stream().map(Option::name).distinct().count() < options.size())
-            section.error("options", "holds one of them twice");
+            section.error("options", "contains a duplicate option");
         else if (!options.getFirst().audience().equals(Audience.EVERYBODY))
             section.error(
-                    "options", "must begin with one that has no users and no groups: it counts where nobody chooses");
+                    "options", "must start with an option that is not restricted by users" + " or groups, because the first option is the default");
         else return Optional.of(new Choice(name, title, options));
         return Optional.empty();
     }
 
     /// One that only the app makes something of.
     private static Option plain(String name) {
-        if (!Choice.isOption(name)) throw new InvalidValueException("must hold names of " + SHAPE, name);
+        if (!Choice.isOption(name)) throw new InvalidValueException("must contain names of " + SHAPE, name);
         return new Option(name, name, Audience.EVERYBODY, AppChanges.NONE);
     }
 
     private List<Option> options(SectionReader section) {
         List<Option> options = new ArrayList<>();
         for (String name : section.keys())
-            if (!Choice.isOption(name)) section.error(name, "can't be an option, which is " + SHAPE);
+            if (!Choice.isOption(name)) section.error(name, "is not a valid option name; use " + SHAPE);
             else section.section(name).ifPresent(one -> options.add(option(name, one)));
         return options;
     }
@@ -85,7 +84,7 @@ final class ChoicesReader {
         Audience audience = AppReader.audience(section, Optional.empty());
         ResourceReader resources = ResourceReader.read(section, demand);
         if (section.has("image") && containers.isEmpty())
-            section.error("image", "has a meaning for apps that have an image themselves");
+            section.error("image", "can only be used if the app itself has an image");
         AppChanges changes = new AppChanges(
                 resources.cpuMillis(),
                 resources.memoryBytes(),

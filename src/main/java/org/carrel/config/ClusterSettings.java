@@ -44,9 +44,9 @@ public record ClusterSettings(
     public ClusterSettings {
         require(
                 NAME_SHAPE.matcher(name).matches(),
-                "must be 1 to 40 of a-z 0-9 -, not \"" + SettingsTree.shown(name) + "\"");
-        require(door > 0 && door < 65536, "not a port: " + door);
-        require(port > 0 && port < 65536, "not a port: " + port);
+                "must have 1 to 40 characters (a-z, 0-9 and -), not \"" + SettingsTree.shown(name) + "\"");
+        require(door > 0 && door < 65536, "invalid port: " + door);
+        require(port > 0 && port < 65536, "invalid port: " + port);
         peers = List.copyOf(peers);
     }
 

@@ -35,20 +35,20 @@ final class ContainerReader {
     Optional<Container> read(SectionReader section) {
         Optional<String> brief = section.value("image", this::image);
         if (brief.filter(name -> name.startsWith(TO_BE_COMPLETED)).isPresent())
-            section.warning("image", "is still to be completed: the import didn't know it");
+            section.warning("image", "is a placeholder left by carrel import; replace it with the name of the app's image");
         Optional<SectionReader> container = section.section("container");
         if (container.isEmpty()) return brief.map(Container::new);
         SectionReader more = container.get();
         Optional<String> image = more.value("image", this::image).or(() -> brief);
         if (section.has("image") && more.has("image"))
-            more.error("image", "is said twice: here, and as image of the app");
-        else if (!section.has("image") && !more.has("image")) section.error("container", "needs an image");
+            more.error("image", "is also set as the app's image; remove one of the two");
+        else if (!section.has("image") && !more.has("image")) section.error("container", "requires an image");
         Pull pull = more.value("pull", ContainerReader::pull).orElse(Pull.MISSING);
         int port = more.number("port", 1, 65_535, Container.DEFAULT_PORT);
         Optional<String> network = more.value("network", ContainerReader::network);
         List<Volume> volumes = more.list("volumes", Volume::of).orElse(List.of());
         if (volumes.size() > Container.VOLUMES_MOST)
-            more.error("volumes", "holds more than " + Container.VOLUMES_MOST + " volumes");
+            more.error("volumes", "can have at most " + Container.VOLUMES_MOST + " volumes");
         Optional<Map<String, String>> labels = labels(more);
         more.done();
         if (volumes.size() > Container.VOLUMES_MOST || labels.isEmpty()) return Optional.empty();
@@ -58,11 +58,10 @@ final class ContainerReader {
     /// One that an app may name here.
     String image(String name) {
         if (!Container.isImage(name))
-            throw new InvalidValueException("must be the name of an image, such as rocker/shiny:4", name);
+            throw new InvalidValueException("must be an image name such as rocker/shiny:4", name);
         if (allowed.isPresent() && !DockerSettings.allows(allowed.get(), name))
-            throw new IllegalArgumentException("may not be " + name + ": an administrator allows images to apps of this"
-                    + " directory by node.docker.images in the settings file"
-                    + (allowed.get().isEmpty() ? ", and there are none" : ", now " + String.join(", ", allowed.get())));
+            throw new IllegalArgumentException("can't be " + name + ": apps in the apps directory can only use images that" + " an administrator lists in node.docker.images"
+                    + (allowed.get().isEmpty() ? " (currently empty)" : " (currently " + String.join(", ", allowed.get()) + ")"));
         return name;
     }
 
@@ -70,16 +69,14 @@ final class ContainerReader {
     private static Optional<Map<String, String>> labels(SectionReader section) {
         Map<String, String> labels = section.texts("labels");
         boolean tooMany = labels.size() > Container.LABELS_MOST;
-        if (tooMany) section.error("labels", "holds more than " + Container.LABELS_MOST + " labels");
+        if (tooMany) section.error("labels", "can have at most " + Container.LABELS_MOST + " labels");
         Optional<String> wrong = labels.entrySet().stream()
                 .filter(label -> !Container.isLabel(label.getKey(), label.getValue()))
                 .map(Map.Entry::getKey)
                 .findFirst();
         wrong.ifPresent(name -> section.error(
                 "labels",
-                "can't hold \"" + SettingsTree.shown(name)
-                        + "\": a name has no space and no =, a value is one line, and " + Container.OUR_LABELS
-                        + " is Carrel's own"));
+                "contains the invalid label \"" + SettingsTree.shown(name) + "\"; names can't contain spaces or =, values must be a single line, and " + Container.OUR_LABELS + " is reserved for Carrel"));
         return tooMany || wrong.isPresent() ? Optional.empty() : Optional.of(labels);
     }
 
@@ -87,13 +84,13 @@ final class ContainerReader {
         return Arrays.stream(Pull.values())
                 .filter(pull -> pull.word().equals(word))
                 .findFirst()
-                .orElseThrow(() -> new InvalidValueException("must be missing, always or never", word));
+                .orElseThrow(() -> new InvalidValueException("must be \"missing\", \"always\" or \"never\"", word));
     }
 
     private static String network(String name) {
         if (!Container.isNetwork(name))
             throw new InvalidValueException(
-                    "must be a network of the engine, such as bridge or none, and not the" + " machine's own", name);
+                    "must be a container network other than the host network, such as bridge or none", name);
         return name;
     }
 }

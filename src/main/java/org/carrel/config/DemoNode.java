@@ -23,8 +23,8 @@ public record DemoNode(int number, int of) {
     public static final DemoNode ALONE = new DemoNode(1, 1);
 
     public DemoNode {
-        require(of >= 1 && of <= MOST, "a demo has 1 to " + MOST + " nodes, not " + of);
-        require(number >= 1 && number <= of, "there is no node " + number + " of " + of);
+        require(of >= 1 && of <= MOST, "the demo can have 1 to " + MOST + " nodes, not " + of);
+        require(number >= 1 && number <= of, "the node number is " + number + ", but must be from 1 to " + of);
     }
 
     public String name() {

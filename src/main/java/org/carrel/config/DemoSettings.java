@@ -79,7 +79,7 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
                         RSERVE,
                         "rserve",
                         "Rserve",
-                        "R for programs: connections are spread over the Rserves of all nodes.",
+                        "Run R code from your own programs. Connections are" + " balanced across the Rserve processes on all servers.",
                         List.of(),
                         500L << 20)
                 .as(new Service(List.of(), false, List.of(), false, 1, front)));
@@ -111,7 +111,7 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
         String secret = password.orElseGet(DemoSettings::newPassword);
         if (secret.length() < PASSWORD_LEAST || secret.length() > PASSWORD_MOST)
             throw new IllegalArgumentException(
-                    "a password must have " + PASSWORD_LEAST + " to " + PASSWORD_MOST + " characters");
+                    "the password must have " + PASSWORD_LEAST + " to " + PASSWORD_MOST + " characters");
         DefaultPaths own = defaultPaths.demo(node.name());
         DefaultPaths common = defaultPaths.demo(FIRST);
         List<App> apps = new ArrayList<>();
@@ -174,7 +174,7 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
                 new AppId("machine"),
                 POOL,
                 "A machine of your own",
-                "Rented for you, and ended when you don't use it; in the demo it only stands for one.",
+                "A cloud machine that is started for you and shut" + " down when idle. The demo only simulates it.",
                 Audience.EVERYBODY);
     }
 
@@ -261,7 +261,7 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
                 "hello",
                 "web",
                 "Hello",
-                "Built in, needs no R: who you are, where this runs, an echo and a live counter.",
+                "A built-in test app that works without R. Shows your user" + " name, the server, an echo test and a live counter.",
                 List.of("{carrel}", "hello", "--socket", "{socket}"),
                 200L << 20);
     }

@@ -31,7 +31,7 @@ public record DockerSettings(Path socket, List<String> images, Optional<Path> lo
         List<String> images = section.list("images", DockerSettings::pattern).orElse(List.of()).stream()
                 .limit(IMAGES_MOST + 1L)
                 .toList();
-        if (images.size() > IMAGES_MOST) section.error("images", "holds more than " + IMAGES_MOST + " names");
+        if (images.size() > IMAGES_MOST) section.error("images", "can have at most " + IMAGES_MOST + " image names");
         Optional<Path> login = section.value(
                 "login", text -> base.resolve(text).toAbsolutePath().normalize());
         section.done();
@@ -40,7 +40,7 @@ public record DockerSettings(Path socket, List<String> images, Optional<Path> lo
 
     private static String pattern(String text) {
         if (!Container.isImage(text.replace(ANYTHING, "x")))
-            throw new InvalidValueException("must hold names of images, such as rocker/* or python:3.13", text);
+            throw new InvalidValueException("must contain image names such as rocker/* or python:3.13", text);
         return text;
     }
 

@@ -28,7 +28,7 @@ public record FaceSettings(Optional<Maat> maat, boolean shinyProxy, Optional<Str
     public record Maat(
             Listen listen, String process, int processesPerUser, Duration requestLife, List<AddressRange> from) {
         public Maat {
-            require(NAME.matcher(process).matches(), "not the name of a process: " + process);
+            require(NAME.matcher(process).matches(), "invalid process name: " + process);
             from = List.copyOf(from);
         }
 
@@ -60,15 +60,14 @@ public record FaceSettings(Optional<Maat> maat, boolean shinyProxy, Optional<Str
         if (!maat.listen().isLoopback() && maat.from().isEmpty())
             section.error(
                     "listen",
-                    "is reachable from other machines, where nobody signs in: name those that may ask in from, such as"
-                            + " from: [192.168.1.0/24]");
+                    "is reachable from other machines and has no authentication; list the" + " allowed addresses in the from setting, such as from: [192.168.1.0/24]");
         section.done();
         return maat;
     }
 
     private static String url(String text) {
         if (!URL.matcher(text).matches())
-            throw new InvalidValueException("must be a URL such as https://www.example.org, without ? and #", text);
+            throw new InvalidValueException("must be a URL without ? or #, such as https://www.example.org", text);
         return text.replaceFirst("/+$", "");
     }
 
@@ -79,6 +78,6 @@ public record FaceSettings(Optional<Maat> maat, boolean shinyProxy, Optional<Str
 
     private static String process(String text) {
         if (NAME.matcher(text).matches()) return text;
-        throw new InvalidValueException("must be the name of a process such as rsession, without its path", text);
+        throw new InvalidValueException("must be a process name without a path, such as rsession", text);
     }
 }

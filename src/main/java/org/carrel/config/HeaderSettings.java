@@ -24,7 +24,7 @@ public record HeaderSettings(String user, String groups, List<AddressRange> from
 
     static HeaderSettings read(SectionReader section) {
         if (!section.has("from"))
-            section.error("from", "is missing: addresses of the proxies whose word counts, such as 127.0.0.1");
+            section.error("from", "is missing; list the addresses of the proxies that are" + " trusted to identify users, such as 127.0.0.1");
         return new HeaderSettings(
                 section.value("user", HeaderSettings::header).orElse("X-Remote-User"),
                 section.value("groups-from", HeaderSettings::header).orElse("X-Remote-Groups"),
@@ -36,19 +36,19 @@ public record HeaderSettings(String user, String groups, List<AddressRange> from
         AddressRange range = Settings.network(text);
         if (range.bits() == 0)
             throw new InvalidValueException(
-                    "must be the addresses of your proxies alone, since whoever is there can be anybody", text);
+                    "must list only your proxies, because a client at a listed" + " address can sign in as any user; use a narrow range", text);
         return range;
     }
 
     private static URI address(String text) {
         if (!ADDRESS.matcher(text).matches())
-            throw new InvalidValueException("must be an address, or a path such as /mellon/logout", text);
+            throw new InvalidValueException("must be a URL or a path such as /mellon/logout", text);
         return URI.create(text);
     }
 
     private static String header(String text) {
         if (!HEADER.matcher(text).matches())
-            throw new InvalidValueException("must be the name of a header, such as X-Remote-User", text);
+            throw new InvalidValueException("must be a header name such as X-Remote-User", text);
         return text;
     }
 }

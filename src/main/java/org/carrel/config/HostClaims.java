@@ -43,7 +43,7 @@ final class HostClaims {
     static String host(String text) {
         String host = text.toLowerCase(Locale.ROOT);
         if (!isHost(host))
-            throw new InvalidValueException("must be a host name such as r.lab.example, without scheme and port", text);
+            throw new InvalidValueException("must be a host name without a scheme or port, such as r.lab.example", text);
         return host;
     }
 
@@ -57,22 +57,19 @@ final class HostClaims {
         String host = host(text);
         if (Addresses.isBareAddress(host))
             throw new IllegalArgumentException(
-                    "must be a host name, not the address " + host + ": by its addresses the portal is reached");
+                    "must be a host name, not the IP address " + host + "; requests to an IP address go to the portal");
         if (portal.contains(host) || host.equals("localhost"))
-            throw new IllegalArgumentException("must not be " + host
-                    + ", which is the portal's own name: a service there would speak for the portal; give it a name of its"
-                    + " own");
+            throw new IllegalArgumentException("can't be " + host + ", which is the portal's host name, because the service could" + " then impersonate the portal; choose a different host name");
         if (contentDomain
                 .filter(domain -> host.equals(domain) || host.endsWith("." + domain))
                 .isPresent())
-            throw new IllegalArgumentException("must not be " + host + ": the names below " + contentDomain.get()
-                    + " belong to sessions (sessions.domain); give it a name outside");
+            throw new IllegalArgumentException("can't be " + host + ", because host names under " + contentDomain.get() + " are reserved for sessions (sessions.domain); choose a name outside that domain");
         AppId owner = owners.putIfAbsent(host, app);
         if (owner != null)
             throw new IllegalArgumentException(
                     owner.equals(app)
-                            ? "holds " + host + " twice"
-                            : "must not be " + host + ", which is the host of apps." + owner + " already");
+                            ? "contains " + host + " twice"
+                            : "can't be " + host + ", which is already used by apps." + owner);
         return host;
     }
 }

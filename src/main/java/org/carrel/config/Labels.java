@@ -13,14 +13,13 @@ final class Labels {
     static Map<String, String> read(SectionReader section, String key) {
         Map<String, String> labels = section.texts(key);
         if (labels.size() > MOST)
-            section.error(key, "holds " + labels.size() + " labels; at most " + MOST + " are taken");
+            section.error(key, "has " + labels.size() + " labels; the maximum is " + MOST);
         labels.forEach((name, value) -> {
             for (String word : new String[] {name, value})
                 if (!SHAPE.matcher(word).matches())
                     section.error(
                             key,
-                            "holds \"" + SettingsTree.shown(word)
-                                    + "\"; names and values are 1 to 40 of a-z A-Z 0-9 _ . -");
+                            "contains \"" + SettingsTree.shown(word) + "\"; label names and values must have 1 to 40" + " characters (letters, digits, \"_\", \".\" and \"-\")");
         });
         return labels;
     }

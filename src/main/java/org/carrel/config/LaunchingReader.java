@@ -31,12 +31,12 @@ final class LaunchingReader {
     /// @param command of the app
     Launching read(Launching launching, List<String> command) {
         Optional<Warm> warm = section.section("warm").flatMap(this::warm);
-        if (section.has("warm")) fits("warm", "are one user's from the start");
+        if (section.has("warm")) fits("warm", "must know their user when they start");
         int seats = section.number("seats", 1, Launching.SEATS_MOST, 1);
         if (seats > 1) {
-            fits("seats", "are one user's alone");
+            fits("seats", "can't be shared between users");
             if (command.stream().anyMatch(word -> word.contains(PREFIX)))
-                section.error("seats", "can't go with {prefix} in the command: each user comes by a path of their own");
+                section.error("seats", "can't be used with {prefix} in the command, because each" + " user of a shared session has a different URL path");
         }
         return warm.map(launching::with).orElse(launching).withSeats(seats);
     }
@@ -49,7 +49,7 @@ final class LaunchingReader {
         List<ExpectedUsers> calendar = CalendarReader.read(warm);
         warm.done();
         if (free <= most) return Optional.of(new Warm(free, most, ttl, calendar));
-        warm.error("min-free", "can't be more than max (" + most + "), not \"" + free + "\"");
+        warm.error("min-free", "must be at most max (" + most + "), not \"" + free + "\"");
         return Optional.empty();
     }
 
@@ -58,10 +58,9 @@ final class LaunchingReader {
                 .isPresent())
             section.error(
                     key,
-                    "has a meaning for the kinds " + kinds.namesWith(KindTrait.STARTS_FOR_ANYBODY)
-                            + " only: sessions of others " + why);
-        else if (service) section.error(key, "has no meaning for a service, whose copies run before anybody asks");
+                    "can only be used for the app kinds " + kinds.namesWith(KindTrait.STARTS_FOR_ANYBODY) + ", because sessions of other kinds " + why);
+        else if (service) section.error(key, "can't be used for a service, because service replicas are not started on demand");
         else if (section.has("files") && section.flag("files"))
-            section.error(key, "can't go with files: true: sessions with files " + why);
+            section.error(key, "can't be used with files: true, because sessions with a home directory " + why);
     }
 }

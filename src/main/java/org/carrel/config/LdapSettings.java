@@ -48,9 +48,9 @@ public record LdapSettings(
         if (section.has("bind") != section.has("password-file"))
             section.error(
                     section.has("bind") ? "password-file" : "bind",
-                    "is missing: Carrel signs in with both, or searches as nobody");
+                    "is missing; set both bind and password-file, or neither for an anonymous search");
         List<String> servers = section.list("servers", LdapSettings::server).orElse(List.of());
-        if (servers.size() > SERVERS_MOST) section.error("servers", "has more than " + SERVERS_MOST + " servers");
+        if (servers.size() > SERVERS_MOST) section.error("servers", "can have at most " + SERVERS_MOST + " servers");
         Function<String, Path> file =
                 text -> beside.resolve(text).toAbsolutePath().normalize();
         String base = section.string("base").orElse("");
@@ -69,13 +69,13 @@ public record LdapSettings(
 
     private static String server(String text) {
         if (!SERVER.matcher(text).matches())
-            throw new InvalidValueException("must be an address such as ldaps://ldap.lab.example", text);
+            throw new InvalidValueException("must be a URL such as ldaps://ldap.lab.example", text);
         return text;
     }
 
     private static String attribute(String text) {
         if (!ATTRIBUTE.matcher(text).matches())
-            throw new InvalidValueException("must be the name of an attribute, such as uid", text);
+            throw new InvalidValueException("must be an attribute name such as uid", text);
         return text;
     }
 }

@@ -29,9 +29,9 @@ public record LedgerSettings(Duration keep, Optional<Database> database, Prices 
         Optional<Path> password = section.value(
                 "password-file", text -> base.resolve(text).toAbsolutePath().normalize());
         if (url.isEmpty() && (user.isPresent() || password.isPresent()) && !section.has("database"))
-            section.error(user.isPresent() ? "user" : "password-file", "has no meaning without ledger.database");
+            section.error(user.isPresent() ? "user" : "password-file", "can only be used when ledger.database is set");
         if (password.isPresent() && Files.notExists(password.get()))
-            section.error("password-file", "is not there: " + password.get());
+            section.error("password-file", "refers to a file that does not exist: " + password.get());
         SectionReader prices = section.sectionOrEmpty("prices");
         Prices paid = new Prices(price(prices, "core-hour"), price(prices, "gib-hour"));
         prices.done();
@@ -42,11 +42,11 @@ public record LedgerSettings(Duration keep, Optional<Database> database, Prices 
     private static String url(String text) {
         if (!URL.matcher(text).matches())
             throw new InvalidValueException(
-                    "must be the address of a PostgreSQL database such as" + " jdbc:postgresql://db.lab.example/carrel",
+                    "must be a PostgreSQL URL such as jdbc:postgresql://db.lab.example/carrel",
                     text);
         // carrel check and the log show settings
         if (text.contains("password=") || text.matches("jdbc:postgresql://[^/]*@.*"))
-            throw new IllegalArgumentException("must not hold a password: name a file with it in ledger.password-file");
+            throw new IllegalArgumentException("must not contain a password; put the password in a file and set ledger.password-file");
         return text;
     }
 

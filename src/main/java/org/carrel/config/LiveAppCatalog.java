@@ -195,11 +195,11 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
     public SettingsReport reload() throws InterruptedException {
         CompletableFuture<SettingsReport> answer = new CompletableFuture<>();
         if (!watcher.isAlive() || !asked.offer(answer))
-            throw new IllegalStateException("the catalogue is closed or busy");
+            throw new IllegalStateException("the app catalog is closed or busy");
         try {
             return answer.get(RELOAD_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException failed) {
-            throw new IllegalStateException("the settings could not be read again in time", failed);
+            throw new IllegalStateException("could not reload the settings in time", failed);
         }
     }
 
@@ -217,7 +217,7 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
             } catch (InterruptedException closed) {
                 return;
             } catch (RuntimeException bug) {
-                log.error("settings could not be read again; the present apps stay", bug);
+                log.error("could not reload settings; keeping the current apps", bug);
             }
         }
     }
@@ -235,7 +235,7 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
             entries();
         } finally {
             // a reader that waits must not wait for nothing when reading failed
-            if (ask != null) ask.completeExceptionally(new IllegalStateException("reading the settings failed"));
+            if (ask != null) ask.completeExceptionally(new IllegalStateException("could not read the settings"));
         }
         return now;
     }
@@ -302,7 +302,7 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
 
     private void noteReading(State read) {
         String outcome = read.problem()
-                .map(problem -> "not taken over: " + problem.lines().getFirst())
+                .map(problem -> "not applied: " + problem.lines().getFirst())
                 .orElse(Audit.Entry.OK);
         audit.note(Audit.Entry.of(Audit.What.SETTINGS_READ, "", outcome).with("apps", read.ids()));
     }
@@ -310,25 +310,25 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
     private static void tell(State before, State next) {
         next.problem()
                 .filter(problem -> !before.problem().equals(Optional.of(problem)))
-                .ifPresent(problem -> problem.lines().forEach(line -> log.warn("settings not taken over: {}", line)));
-        if (before.problem().isPresent() && next.problem().isEmpty()) log.info("settings are good again");
+                .ifPresent(problem -> problem.lines().forEach(line -> log.warn("could not apply settings: {}", line)));
+        if (before.problem().isPresent() && next.problem().isEmpty()) log.info("settings are valid again");
         if (!before.offersAs(next)) log.info("apps changed apps={}", next.ids());
         if (!before.settings().branding().equals(next.settings().branding())
                 || !before.settings().notices().equals(next.settings().notices()))
             log.info(
-                    "portal changed name=\"{}\" notices={}",
+                    "portal settings changed name=\"{}\" notices={}",
                     next.settings().branding().name(),
                     next.settings().notices().size());
         if (!before.settings().groups().equals(next.settings().groups()))
             log.info(
-                    "rules for groups changed groups={}",
+                    "group limits changed groups={}",
                     String.join(",", next.settings().groups().rules().keySet()));
     }
 
     private static void warnWhenRestartIsNeeded(Settings before, Settings after) {
         if (!before.lasting().equals(after.lasting()))
             log.warn(
-                    "settings other than apps, groups, portal and notices changed; they take effect at the next start");
+                    "some changed settings require a restart; only apps," + " groups, portal and notices are reloaded automatically");
     }
 
     private Optional<String> obstacle(App app) {

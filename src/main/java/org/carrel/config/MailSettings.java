@@ -49,28 +49,28 @@ public record MailSettings(
                 && !requireTls
                 && !isHere
                 && server.get().getScheme().equals("smtp"))
-            section.error("require-tls", "must be true where a password is sent");
+            section.error("require-tls", "must be true when a password is sent to the mail server");
         return Optional.of(new MailSettings(server.get(), requireTls, from.get(), user, password, authorities));
     }
 
     private static Optional<Path> file(SectionReader section, String key, Path base) {
         Optional<Path> file =
                 section.value(key, text -> base.resolve(text).toAbsolutePath().normalize());
-        if (file.isPresent() && Files.notExists(file.get())) section.error(key, "is not there: " + file.get());
+        if (file.isPresent() && Files.notExists(file.get())) section.error(key, "refers to a file that does not exist: " + file.get());
         return file;
     }
 
     static MailAddress address(String text) {
         if (!MailAddress.isWellFormed(text))
-            throw new InvalidValueException("must be an address such as ada@lab.example", text);
+            throw new InvalidValueException("must be an email address such as ada@lab.example", text);
         return new MailAddress(text);
     }
 
     private static URI server(String text) {
         if (!SERVER.matcher(text).matches())
-            throw new InvalidValueException("must be an address such as smtp://mail.lab.example:587", text);
+            throw new InvalidValueException("must be a URL such as smtp://mail.lab.example:587", text);
         URI given = URI.create(text);
-        if (given.getPort() > 65535) throw new InvalidValueException("must have a port up to 65535", text);
+        if (given.getPort() > 65535) throw new InvalidValueException("must have a port number of at most 65535", text);
         if (given.getPort() > 0) return given;
         return URI.create(given.getScheme() + "://" + given.getHost() + ":"
                 + (given.getScheme().equals("smtps") ? SUBMISSIONS : SUBMISSION));

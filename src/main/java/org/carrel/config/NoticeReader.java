@@ -19,7 +19,7 @@ final class NoticeReader {
     static List<Notice> read(SectionReader top) {
         SectionReader section = top.sectionOrEmpty("notices");
         if (section.keys().size() > NOTICES_MOST) {
-            top.error("notices", "holds more than " + NOTICES_MOST + " of them");
+            top.error("notices", "can have at most " + NOTICES_MOST + " notices");
             return List.of();
         }
         List<Notice> notices = new ArrayList<>();
@@ -38,16 +38,14 @@ final class NoticeReader {
             if (!PortalReader.languages().contains(each.getKey()) || !Notice.isText(each.getValue())) {
                 section.error(
                         "text",
-                        "must have 1 to " + Notice.MOST + " characters for each of its languages, which are "
-                                + String.join(" or ", PortalReader.languages()) + "; this doesn't hold for \""
-                                + SettingsTree.shown(each.getKey()) + "\"");
+                        "has an invalid entry for \"" + SettingsTree.shown(each.getKey()) + "\"; the language must be " + String.join(" or ", PortalReader.languages()) + ", and the text must have 1 to " + Notice.MOST + " characters");
                 fits = false;
             }
         Optional<Instant> from = section.value("from", CalendarReader::instant);
         Optional<Instant> until = section.value("until", CalendarReader::instant);
         Kind kind = section.value("kind", NoticeReader::kind).orElse(Kind.INFO);
         section.done();
-        if (!section.has("text")) section.error("text", "is missing: what users are to read");
+        if (!section.has("text")) section.error("text", "is missing; set it to the message that users should see");
         if (from.isPresent() && until.isPresent() && !from.get().isBefore(until.get())) {
             section.error("until", "must be later than from");
             return Optional.empty();

@@ -23,14 +23,14 @@ public record NotifySettings(Optional<URI> webhook, List<MailAddress> mail) {
         if (!mail.isEmpty() && !canSendMail)
             section.error(
                     "mail",
-                    "needs a server that sends it: mail: {server: smtp://mail.lab.example, from: carrel@lab.example}");
+                    "requires a mail server; add mail: {server:" + " smtp://mail.lab.example, from: carrel@lab.example}");
         section.done();
         return new NotifySettings(webhook, mail);
     }
 
     private static URI webhook(String text) {
         if (!WEBHOOK.matcher(text).matches())
-            throw new InvalidValueException("must be an address such as https://chat.lab.example/hooks/abc", text);
+            throw new InvalidValueException("must be a URL such as https://chat.lab.example/hooks/abc", text);
         return URI.create(text);
     }
 }

@@ -53,13 +53,13 @@ public record OidcSettings(
 
     private static URI portal(String text) {
         if (!PORTAL.matcher(text).matches())
-            throw new InvalidValueException("must be an address without a path, such as https://r.lab.example", text);
+            throw new InvalidValueException("must be a URL without a path, such as https://r.lab.example", text);
         return URI.create(text);
     }
 
     private static URI issuer(String text) {
         if (!ISSUER.matcher(text).matches())
-            throw new InvalidValueException("must be an address such as https://login.lab.example/realms/lab", text);
+            throw new InvalidValueException("must be a URL such as https://login.lab.example/realms/lab", text);
         return URI.create(text);
     }
 }

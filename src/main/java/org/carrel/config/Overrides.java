@@ -158,11 +158,11 @@ final class Overrides {
             if (!name.startsWith(PREFIX) || OTHERS.contains(name)) continue;
             List<List<String>> paths = known.getOrDefault(name, List.of());
             if (paths.isEmpty())
-                findings.warning(SourcePosition.of(name), "is no setting" + hint(name, known.keySet()));
+                findings.warning(SourcePosition.of(name), "unknown setting" + hint(name, known.keySet()));
             else if (paths.size() > 1)
                 findings.error(
                         SourcePosition.of(name),
-                        "could mean " + String.join(" or ", dotted(paths)) + "; say it in the file, or by --"
+                        "this variable could mean " + String.join(" or ", dotted(paths)) + "; set the value in the settings file, or with --"
                                 + dotted(paths).getFirst());
             else over = over.with(paths.getFirst(), value(environment.getOrDefault(name, ""), name));
         }
@@ -194,7 +194,7 @@ final class Overrides {
         for (Map.Entry<String, String> flag : flags.entrySet()) {
             SourcePosition sourcePosition = SourcePosition.of("--" + flag.getKey());
             if (!known.contains(flag.getKey()))
-                findings.error(sourcePosition, "is no setting" + Suggestion.hint(flag.getKey(), known));
+                findings.error(sourcePosition, "unknown setting" + Suggestion.hint(flag.getKey(), known));
             else over = over.with(List.of(flag.getKey().split("\\.")), value(flag.getValue(), sourcePosition.source()));
         }
         return over;

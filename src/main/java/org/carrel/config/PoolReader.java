@@ -57,12 +57,12 @@ final class PoolReader {
     static List<PoolSettings> read(SectionReader top, Path base) {
         List<PoolSettings> read = new ArrayList<>();
         SectionReader pools = top.sectionOrEmpty("pools");
-        if (pools.keys().size() > POOLS_MOST) top.error("pools", "holds more than " + POOLS_MOST + " pools");
+        if (pools.keys().size() > POOLS_MOST) top.error("pools", "can have at most " + POOLS_MOST + " pools");
         else
             for (String name : List.copyOf(pools.keys())) {
                 Optional<SectionReader> section = pools.section(name);
                 if (!POOL.matcher(name).matches())
-                    pools.error(name, "has a name that can't be a pool's: 1 to 31 of a-z 0-9 -, first a letter");
+                    pools.error(name, "is not a valid pool name; use 1 to 31 characters (a-z, 0-9 and -), starting with a letter");
                 else section.flatMap(it -> pool(name, it, base)).ifPresent(read::add);
             }
         return read;
@@ -79,11 +79,10 @@ final class PoolReader {
             if (agent.isEmpty() && (key.equals("stopped") ? stopped : minFree) > 0)
                 section.error(
                         key,
-                        "needs an agent inside the machines, who gives each away once: agent: 8786, and an image with"
-                                + " Carrel in /opt/carrel; without one a machine is launched for the user who asks");
+                        "requires the Carrel agent, which assigns each machine to a single" + " user; set agent: 8786 and use an image with Carrel in /opt/carrel." + " Without the agent, machines can only be launched on demand");
         if (minFree > max) section.error("min-free", "must be at most max (" + max + "), not " + minFree);
         for (String key : List.of("image", "type"))
-            if (!section.has(key)) section.error(key, "is missing; it says what the engine is to launch");
+            if (!section.has(key)) section.error(key, "is missing; a pool requires both image and type to launch machines");
         String userData = userData(section, base, agent.isPresent());
         Rental rental = new Rental(
                 name,
@@ -139,7 +138,7 @@ final class PoolReader {
 
     private static String word(String text) {
         if (WORD.matcher(text).matches()) return text;
-        throw new InvalidValueException("must be a name or an id as the engine shows it", text);
+        throw new InvalidValueException("must be a valid EC2 name or ID", text);
     }
 
     private static String endpoint(String text) {
@@ -149,14 +148,12 @@ final class PoolReader {
 
     private static Map<String, String> tags(SectionReader section) {
         Map<String, String> tags = section.texts("tags");
-        if (tags.size() > 40) section.error("tags", "holds more than 40 tags");
+        if (tags.size() > 40) section.error("tags", "can have at most 40 tags");
         tags.forEach((key, value) -> {
             if (key.length() > 128 || value.length() > 256 || key.startsWith("aws:") || key.startsWith("carrel:"))
                 section.error(
                         "tags",
-                        "holds \"" + SettingsTree.shown(key)
-                                + "\": names have up to 128 characters and don't begin with aws: or"
-                                + " carrel:, values up to 256");
+                        "contains the invalid tag \"" + SettingsTree.shown(key) + "\"; names can have up to 128 characters and can't start with" + " aws: or carrel:, and values can have up to 256 characters");
         });
         return tags;
     }
@@ -167,10 +164,10 @@ final class PoolReader {
         String text = section.value("user-data", file -> {
                     Path path = base.resolve(file);
                     if (Files.notExists(path))
-                        throw new IllegalArgumentException("can't be read: no such file: " + file);
+                        throw new IllegalArgumentException("refers to a file that does not exist: " + file);
                     try {
                         if (Files.size(path) > USER_DATA_MOST)
-                            throw new IllegalArgumentException("must have at most 16K: " + path);
+                            throw new IllegalArgumentException("refers to a file that is larger than 16K: " + path);
                         return TextFile.read(path, USER_DATA_MOST);
                     } catch (TextFile.UnfitException unfit) {
                         throw new IllegalArgumentException("can't be read: " + unfit.getMessage());
@@ -180,7 +177,7 @@ final class PoolReader {
                 })
                 .orElse(usual);
         if (hasAgent && !(text.contains("{token}") && text.contains("{key}")))
-            section.error("user-data", "must hand {token} and {key} to the agent inside: carrel inside --help");
+            section.error("user-data", "must pass {token} and {key} to the Carrel agent on the machine; see carrel inside --help");
         return text;
     }
 
@@ -189,7 +186,7 @@ final class PoolReader {
         long hour = section.value("hour", PoolReader::money).orElse(0L);
         Optional<Long> month = section.value("month", PoolReader::money);
         if (month.isPresent() && hour == 0)
-            section.error("month", "needs cost.hour, what one machine costs an hour: without it nothing is counted");
+            section.error("month", "requires cost.hour, the hourly price of one machine, to calculate the monthly cost");
         section.done();
         return new PoolRules.Cost(hour, month);
     }

@@ -26,8 +26,7 @@ final class PortalReader {
         if (logo.isPresent() && Logos.at(logo.get()).isEmpty())
             section.warning(
                     "logo",
-                    "is no file that can be read, of at most 512K: " + logo.get()
-                            + "; pages show Carrel's mark until it is");
+                    "must be a readable file of at most 512K: " + logo.get() + "; until then, pages show the Carrel logo");
         Branding branding = new Branding(
                 section.value("name", text -> text(text, 1, Branding.NAME_MOST)).orElse(usual.name()),
                 logo.map(Path::toString),
@@ -48,10 +47,9 @@ final class PortalReader {
     private static AccentColor color(String text) {
         AccentColor color = AccentColor.of(text)
                 .orElseThrow(() -> new InvalidValueException(
-                        "must be a colour such as \"#14634a\", in quotes since # begins a comment", text));
+                        "must be a color in quotes (# starts a YAML comment), such as \"#14634a\"", text));
         if (!color.isReadable())
-            throw new IllegalArgumentException("is too pale to be read on a light page, with a contrast below 4.5:1: \""
-                    + color + "\"; the nearest that can be read is \"" + color.readable() + "\"");
+            throw new IllegalArgumentException("is too light to read on a light background (\"" + color + "\" has a contrast ratio below 4.5:1); the closest readable color is \"" + color.readable() + "\"");
         return color;
     }
 
@@ -69,7 +67,7 @@ final class PortalReader {
                 codes.add(names.next());
             return codes;
         } catch (IOException broken) {
-            throw new UncheckedIOException("the program's own files can't be read: " + LANGUAGES, broken);
+            throw new UncheckedIOException("could not read a file that is part of Carrel: " + LANGUAGES, broken);
         }
     }
 

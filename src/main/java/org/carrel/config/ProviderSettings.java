@@ -32,7 +32,7 @@ public record ProviderSettings(ProviderId id, String title, GroupMapping groups,
     static List<ProviderSettings> read(SectionReader signIn, Path base) {
         List<ProviderSettings> providers = new ArrayList<>();
         SectionReader section = signIn.sectionOrEmpty("providers");
-        if (section.keys().size() > MOST) signIn.error("providers", "holds more than " + MOST + " providers");
+        if (section.keys().size() > MOST) signIn.error("providers", "can have at most " + MOST + " providers");
         for (String name : section.keys()) {
             Optional<ProviderId> id = id(section, name);
             Optional<SectionReader> inner = section.section(name);
@@ -55,7 +55,7 @@ public record ProviderSettings(ProviderId id, String title, GroupMapping groups,
         String title = section.value("title", ProviderSettings::title).orElse(id.value());
         GroupMapping groups = groups(section);
         Optional<String> kind = section.value("kind", ProviderSettings::kind);
-        if (!section.has("kind")) section.error("kind", "is missing: one of " + String.join(", ", KINDS));
+        if (!section.has("kind")) section.error("kind", "is missing; set it to one of " + String.join(", ", KINDS));
         if (kind.isEmpty()) return Optional.empty();
         Way way = switch (kind.get()) {
             case "oidc" -> OidcSettings.read(section, base);
@@ -84,7 +84,7 @@ public record ProviderSettings(ProviderId id, String title, GroupMapping groups,
             section.list("groups", AppReader::group)
                     .ifPresent(names -> names.forEach(name -> theirs.put(name, Set.of(name))));
         if (theirs.size() > RegisteredUser.GROUPS_MOST) {
-            section.error("groups", "names more than " + RegisteredUser.GROUPS_MOST + " groups");
+            section.error("groups", "can have at most " + RegisteredUser.GROUPS_MOST + " groups");
             return GroupMapping.NONE;
         }
         return new GroupMapping(theirs);

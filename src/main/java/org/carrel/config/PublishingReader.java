@@ -28,7 +28,7 @@ final class PublishingReader {
         Optional<Long> limit =
                 section.value("memory-limit", word -> word.equals("unlimited") ? 0L : Quantities.bytes(word));
         if (limit.filter(it -> it > 0 && it < memory).isPresent())
-            section.error("memory-limit", "must be at least memory (" + Quantities.words(memory) + ")");
+            section.error("memory-limit", "must be at least as large as memory (" + Quantities.words(memory) + ")");
         PublishingRules rules = new PublishingRules(
                 publishers,
                 new Resources(usual.demand().cpuMillis(), memory),
@@ -47,7 +47,7 @@ final class PublishingReader {
     private static String repository(String text) {
         String address = text.startsWith("/") ? "file://" + text : text;
         if (!REPOSITORY.matcher(address).matches())
-            throw new IllegalArgumentException("must be an address without name and password, or an absolute path");
+            throw new IllegalArgumentException("must be an absolute path, or a URL without a user name or password");
         return address.replaceFirst("/+$", "");
     }
 }

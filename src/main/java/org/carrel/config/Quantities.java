@@ -36,7 +36,7 @@ final class Quantities {
         if (!matcher.matches()) return bytes(text);
         BigDecimal percent = new BigDecimal(matcher.group(1));
         if (percent.compareTo(BigDecimal.ONE) < 0 || percent.compareTo(BigDecimal.valueOf(100)) > 0)
-            throw new InvalidValueException("must be a share from 1% to 100%", text);
+            throw new InvalidValueException("must be a percentage from 1% to 100%", text);
         return percent.multiply(BigDecimal.valueOf(whole))
                 .divide(BigDecimal.valueOf(100), RoundingMode.DOWN)
                 .longValueExact();
@@ -49,7 +49,7 @@ final class Quantities {
         Matcher matcher = DURATION.matcher(word);
         if (word.isEmpty() || !matcher.matches()) {
             String hint =
-                    word.matches("\\d+") ? "; the unit is missing: " + word + "s, " + word + "m or " + word + "h?" : "";
+                    word.matches("\\d+") ? "; add a unit, such as " + word + "s, " + word + "m or " + word + "h" : "";
             throw new IllegalArgumentException(
                     new InvalidValueException("must be a duration such as 90s, 30m, 1h or 2d", text).getMessage()
                             + hint);

@@ -33,7 +33,7 @@ final class QuotaReader {
 
     static GroupRules groups(SectionReader top) {
         SectionReader groups = top.sectionOrEmpty("groups");
-        if (groups.keys().size() > GROUPS_MOST) top.error("groups", "holds more than " + GROUPS_MOST + " groups");
+        if (groups.keys().size() > GROUPS_MOST) top.error("groups", "can have at most " + GROUPS_MOST + " groups");
         Map<String, GroupRule> rules = new LinkedHashMap<>();
         for (String name : groups.keys()) {
             try {
@@ -41,7 +41,7 @@ final class QuotaReader {
             } catch (IllegalArgumentException wrong) {
                 groups.error(name, String.valueOf(wrong.getMessage()));
             }
-            if (groups.isEmptied(name)) groups.warning(name, "is empty, so nothing is limited for its members");
+            if (groups.isEmptied(name)) groups.warning(name, "is empty, so it sets no limits for the group's members");
             groups.section(name).ifPresent(group -> rules.put(name, group(group)));
         }
         return new GroupRules(rules);

@@ -59,12 +59,11 @@ public final class RInstall {
     public Outcome ensure(boolean mayInstall) throws InterruptedException {
         boolean r = tools.has("Rscript");
         if (r && tools.hasShiny()) return new Outcome.Present();
-        String missing = r ? "R has no Shiny" : "R is not installed";
-        if (!mayInstall) return missing(missing + " (not installed, because of --no-install)");
-        if (!tools.has("apt-get")) return missing(missing + ", and this is not a Debian or Ubuntu");
+        String missing = r ? "The R package shiny is not installed" : "R is not installed";
+        if (!mayInstall) return missing(missing + ", and --no-install prevents installing it");
+        if (!tools.has("apt-get")) return missing(missing + ", and automatic installation works only on Debian and Ubuntu");
         if (!tools.isRoot()) return missing(missing + ", and only root can install it");
-        say.accept(missing + "; installing " + String.join(" and ", PACKAGES) + " with apt-get, so that the Shiny apps"
-                + " of the demo can run (--no-install prevents it)");
+        say.accept(missing + "; installing " + String.join(" and ", PACKAGES) + " with apt-get for the demo's Shiny apps (use --no-install to skip this)");
         try {
             return install(missing);
         } catch (IOException broken) {
@@ -87,11 +86,11 @@ public final class RInstall {
         status = tools.run(command, PATIENCE, last::addAll);
         if (status != 0) {
             last.forEach(line -> say.accept("  " + line));
-            return missing(missing + ", and installing it failed with status " + status);
+            return missing(missing + ", and apt-get install failed with exit status " + status);
         }
         if (!tools.has("Rscript") || !tools.hasShiny())
-            return missing(missing + " even after apt-get said that it installed it");
-        say.accept("R with Shiny is installed");
+            return missing(missing + ", although apt-get reported success");
+        say.accept("R and Shiny are installed");
         return new Outcome.Installed();
     }
 
@@ -101,7 +100,7 @@ public final class RInstall {
 
     private static Outcome missing(String why) {
         return new Outcome.Missing(
-                why + ". The demo goes on with its built-in app; to have R, run as root: " + BY_HAND);
+                why + ". The demo continues with its built-in app. To install R and Shiny, run as root: " + BY_HAND);
     }
 
     /// The real machine.

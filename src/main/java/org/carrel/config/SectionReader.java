@@ -115,7 +115,7 @@ final class SectionReader {
     }
 
     private static Duration positive(Duration duration, String word) {
-        if (duration.isZero()) throw new InvalidValueException("must be more than 0, or never", word);
+        if (duration.isZero()) throw new InvalidValueException("must be a duration greater than 0, or never", word);
         return duration;
     }
 
@@ -165,9 +165,7 @@ final class SectionReader {
                     case Text text -> {
                         error(
                                 key,
-                                "must be a list: ["
-                                        + String.join(", ", text.value().strip().split("\\s+"))
-                                        + "]; no shell reads it");
+                                "must be a list such as [" + String.join(", ", text.value().strip().split("\\s+")) + "], because the command is not run by a shell");
                         yield List.<String>of();
                     }
                     case Fields other -> {
@@ -238,21 +236,21 @@ final class SectionReader {
         Optional<SettingsTree> tree = tree(key);
         if (tree.isEmpty()) return Optional.empty();
         if (tree.get() instanceof Text text && !text.isNothing()) return Optional.of(text);
-        if (tree.get() instanceof Text) error(key, "has no value; leave the line out for the default");
-        else error(key, "must be one value, not " + tree.get().shape());
+        if (tree.get() instanceof Text) error(key, "has no value; remove the line to use the default");
+        else error(key, "must be a single value, not " + tree.get().shape());
         return Optional.empty();
     }
 
     private <T> List<T> items(String key, Items items, Function<String, T> make) {
         List<T> made = new ArrayList<>();
         if (items.items().size() > ITEMS_MOST) {
-            error(key, "has more than " + ITEMS_MOST + " items");
+            error(key, "can have at most " + ITEMS_MOST + " items");
             return made;
         }
         for (SettingsTree item : items.items()) {
             if (item instanceof Text text && !text.isNothing())
                 made(key, text.where(), text.value(), make).ifPresent(made::add);
-            else findings.error(item.where(), nameOf(key) + " must hold texts, not " + item.shape());
+            else findings.error(item.where(), nameOf(key) + " must contain strings, not " + item.shape());
         }
         return made;
     }

@@ -95,7 +95,7 @@ public record Settings(
     static final Duration UPGRADE_DRAIN = Duration.ofHours(1);
 
     public Settings {
-        require(!listen.isEmpty(), "there must be an address to listen at");
+        require(!listen.isEmpty(), "at least one listen address is required");
         listen = List.copyOf(listen);
         hosts = List.copyOf(hosts);
         providers = List.copyOf(providers);
@@ -202,7 +202,7 @@ public record Settings(
     /// @param port 0 to 65535; 0: any free one
     public record Listen(String host, int port) {
         public Listen {
-            require(port >= 0 && port < 65536, "not a port: " + port);
+            require(port >= 0 && port < 65536, "invalid port: " + port);
         }
 
         /// `127.0.0.1:8080`, `[::1]:8080`, `0.0.0.0:80`, or only a port, which means loopback
@@ -219,7 +219,7 @@ public record Settings(
             boolean bracketed = host.startsWith("[") && host.endsWith("]");
             if (bracketed) host = host.substring(1, host.length() - 1);
             if (host.indexOf(':') >= 0 && !bracketed)
-                throw new IllegalArgumentException(wanted + "; an IPv6 address needs brackets");
+                throw new IllegalArgumentException(wanted + "; put an IPv6 address in square brackets");
             if (!host.equals("localhost") && literal(host).isEmpty()) throw new IllegalArgumentException(wanted);
             return new Listen(host, Integer.parseInt(port));
         }
@@ -232,7 +232,7 @@ public record Settings(
         /// Never asks a name server. @throws IllegalStateException never for what `of` made
         public InetAddress address() {
             return literal(host.equals("localhost") ? "127.0.0.1" : host)
-                    .orElseThrow(() -> new IllegalStateException("not an address: " + host));
+                    .orElseThrow(() -> new IllegalStateException("invalid IP address: " + host));
         }
 
         @Override
@@ -253,7 +253,7 @@ public record Settings(
         public Node {
             labels = Map.copyOf(labels);
             roles = Set.copyOf(roles);
-            require(!roles.isEmpty(), "a node has a role");
+            require(!roles.isEmpty(), "a node must have at least one role");
         }
 
         public Node(NodeName name, Capacity capacity) {

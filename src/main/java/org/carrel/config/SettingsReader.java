@@ -86,7 +86,7 @@ final class SettingsReader {
         Optional<String> pamService = sessions.value("pam-service", PamSettings::service);
         if (pamService.isPresent() && !sessions.has("accounts"))
             sessions.error(
-                    "pam-service", "has a meaning with sessions.accounts only: who has which account of the machine");
+                    "pam-service", "requires sessions.accounts, which maps users to system accounts");
         sessions.done();
         warnOfSharedParent(sessions, domain, hosts);
         SectionReader signIn = top.sectionOrEmpty("sign-in");
@@ -145,7 +145,7 @@ final class SettingsReader {
         if (tls.isEmpty()) return Optional.empty();
         for (String needed : List.of("certificate", "key"))
             if (!tls.get().has(needed))
-                top.error("tls", "needs a certificate and a key, both PEM files; " + needed + " is missing");
+                top.error("tls", "requires a certificate and a key, both PEM files; tls." + needed + " is missing");
         Path none = base.resolve("missing");
         Settings.Tls files =
                 new Settings.Tls(path(tls.get(), "certificate", base, none), path(tls.get(), "key", base, none));
@@ -158,8 +158,7 @@ final class SettingsReader {
         if (run.toString().length() > RUN_PATH_MOST)
             top.error(
                     "run-directory",
-                    "must have at most " + RUN_PATH_MOST + " characters, because sockets lie in it and their paths are"
-                            + " short; it has " + run.toString().length() + ": " + run);
+                    "must have at most " + RUN_PATH_MOST + " characters, because it contains Unix sockets, whose" + " paths are limited in length; this path has " + run.toString().length() + ": " + run);
         return run;
     }
 
@@ -186,8 +185,7 @@ final class SettingsReader {
         if (shared.isPresent() && isMissing(shared.get()))
             homes.error(
                     "shared",
-                    "is no directory: " + shared.get() + "; mount the network file system there first, or leave it out"
-                            + " and let every machine have its own homes");
+                    "refers to a directory that does not exist: " + shared.get() + "; mount the network file system first, or remove this" + " setting to store home directories on each node");
         return shared;
     }
 
@@ -217,7 +215,7 @@ final class SettingsReader {
         capacity.done();
         Map<String, String> labels = Labels.read(node, "labels");
         if (node.isEmptied("roles"))
-            node.warning("roles", "is empty, so this node has both; for one that serves nobody say agent");
+            node.warning("roles", "is empty, so this node has both roles, agent and gateway;" + " for a node that only runs sessions, set it to agent");
         Set<Role> roles = node.list("roles", SettingsReader::role)
                 .filter(some -> !some.isEmpty())
                 .<Set<Role>>map(EnumSet::copyOf)
@@ -256,7 +254,7 @@ final class SettingsReader {
         // where it can't be told, as after root was given up, it isn't said
         if (!keyComes && section.has("key") && Files.notExists(cluster.key()))
             section.error(
-                    "key", "is no directory: " + cluster.key() + "; carrel init makes one, or copy another node's");
+                    "key", "refers to a directory that does not exist: " + cluster.key() + "; create the cluster key with carrel init, or copy it from another node");
         section.done();
         return cluster;
     }
@@ -287,7 +285,7 @@ final class SettingsReader {
             // said below
         }
         throw new InvalidValueException(
-                "must be an address of this machine that other nodes reach, such as 192.168.1.7", text);
+                "must be an IP address of this machine that other nodes can reach, such as 192.168.1.7", text);
     }
 
     private static ClusterSettings.Mdns mdns(String text) {
@@ -336,7 +334,7 @@ final class SettingsReader {
         List<App> apps = new ArrayList<>();
         AppReader reader = new AppReader(kinds, hosts, ContainerReader.ofAnyImage());
         SectionReader section = top.sectionOrEmpty("apps");
-        if (section.keys().size() > APPS_MOST) top.error("apps", "holds more than " + APPS_MOST + " apps");
+        if (section.keys().size() > APPS_MOST) top.error("apps", "can have at most " + APPS_MOST + " apps");
         else
             for (String key : section.keys()) {
                 Optional<AppId> id = appId(section, key);
@@ -358,14 +356,11 @@ final class SettingsReader {
         if (demand.cpuMillis() > capacity.total().cpuMillis())
             app.warning(
                     "cpu",
-                    "is more than the " + capacity.total().cpuMillis() / 1000.0
-                            + " cores this node gives to all sessions together: none starts here");
+                    "exceeds this node's total capacity of " + capacity.total().cpuMillis() / 1000.0 + " cores, so the app can't start on this node");
         if (demand.memoryBytes() > capacity.total().memoryBytes())
             app.warning(
                     "memory",
-                    "is more than the "
-                            + Quantities.words(capacity.total().memoryBytes() >> 20 << 20)
-                            + " this node gives to all sessions together: none starts here");
+                    "exceeds this node's total capacity of " + Quantities.words(capacity.total().memoryBytes() >> 20 << 20) + ", so the app can't start on this node");
     }
 
     private Optional<AppId> appId(SectionReader section, String key) {
@@ -374,8 +369,7 @@ final class SettingsReader {
         } catch (IllegalArgumentException wrong) {
             findings.error(
                     section.keyWhere(key),
-                    "the name of an app must be 1 to 40 of a-z 0-9 _ -, first a letter or digit, not \""
-                            + SettingsTree.shown(key) + "\"");
+                    "\"" + SettingsTree.shown(key) + "\" is not a valid app name; use 1 to 40 characters (a-z," + " 0-9, _ and -), starting with a letter or digit");
             return Optional.empty();
         }
     }
@@ -384,13 +378,11 @@ final class SettingsReader {
         if (proxies.isEmpty())
             top.error(
                     "listen",
-                    "is reachable from other machines, and passwords would travel in plain http: give it tls: {certificate:"
-                            + " FILE, key: FILE}, or listen on 127.0.0.1 behind a proxy that ends TLS and name that proxy"
-                            + " in trusted-proxies, or accept it with insecure: true");
+                    "is reachable from other machines over plain HTTP, so passwords would be sent" + " unencrypted. Add tls: {certificate: FILE, key: FILE}, or listen on 127.0.0.1 behind a" + " TLS proxy that is listed in trusted-proxies, or accept the risk with insecure: true");
         else
             top.warning(
                     "listen",
-                    "is reachable from other machines in plain http; let a firewall admit only the trusted-proxies to "
+                    "is reachable from other machines over plain HTTP; use a" + " firewall so that only the trusted-proxies can connect to "
                             + listen.getFirst());
     }
 
@@ -401,8 +393,7 @@ final class SettingsReader {
             if (lastLabels(host).equals(lastLabels(domain.get())))
                 sessions.warning(
                         "domain",
-                        "shares its parent \"" + lastLabels(host) + "\" with the portal " + host
-                                + ": apps could toss cookies at the portal; a domain of its own is safer");
+                        "shares the parent domain \"" + lastLabels(host) + "\" with the portal " + host + ", so apps could set cookies for the portal; a separate domain is safer");
     }
 
     private static String lastLabels(String host) {

@@ -24,11 +24,9 @@ final class ShinyProxyApps {
     static final String ADMIN = Audience.ADMINISTRATORS;
 
     private static final String NO_ADMINS = "admin-group";
-    static final String GROUP = "a group is 1 to 64 of letters, digits and _ . @ -; this one is left out";
-    static final String HEARTBEAT = "heartbeat-timeout isn't carried over: a session doesn't end when its last page is"
-            + " closed, but when nobody has used it for 2 h and it doesn't compute; another time is idle: 30m";
-    static final String VISITORS_HEARTBEAT = "heartbeat-timeout isn't carried over: a visitor's session ends a minute"
-            + " after its last page was closed, and after 15 min without use; another time is idle: 1h";
+    static final String GROUP = "a group of this user was not imported: group names must" + " have 1 to 64 characters (letters, digits and _ . @ -)";
+    static final String HEARTBEAT = "heartbeat-timeout was not imported: a session keeps running after its last" + " page is closed, and stops after 2 hours without user activity or" + " computation. To change this timeout, set idle for the app, such as idle: 30m";
+    static final String VISITORS_HEARTBEAT = "heartbeat-timeout was not imported: an anonymous visitor's session stops one" + " minute after its last page is closed, or after 15 minutes of inactivity. To" + " change the inactivity timeout, set idle for the app, such as idle: 1h";
 
     private static final String EXPRESSION_OF_USER =
             "#\\{\\s*proxy\\.(userId|getRuntimeValue\\(['\"]SHINYPROXY_USERNAME['\"]\\))\\s*}";
@@ -37,15 +35,14 @@ final class ShinyProxyApps {
     private static final Pattern OLD_SETTING = Pattern.compile("#+\\s*(- )?\\s*[\\w.-]+:(\\s.*)?");
     private static final long LEAST_MEMORY = 16L << 20;
 
-    private static final String REGISTRY = "isn't carried over: put what docker login writes into node.docker.login";
-    private static final String PERSONAL = "can't go with a volume of each user's own: each has a container alone";
+    private static final String REGISTRY = "was not imported: run docker login, and set node.docker.login to the file that it writes";
+    private static final String PERSONAL = "was not imported: the app has a per-user volume, so each user needs a separate container";
     private static final String NOT_NEEDED = "";
 
     private static final Map<String, String> ADVICE = Map.ofEntries(
             Map.entry(
                     "logo-url",
-                    "isn't carried over: put the picture into the directory logos beside the new settings, with the app's"
-                            + " name, as 01_hello.png"),
+                    "was not imported: put the image in the logos directory next to the new" + " settings file and name it after the app, such as 01_hello.png"),
             Map.entry("logo-width", NOT_NEEDED),
             Map.entry("logo-height", NOT_NEEDED),
             Map.entry("logo-style", NOT_NEEDED),
@@ -53,26 +50,25 @@ final class ShinyProxyApps {
             Map.entry("favicon-path", NOT_NEEDED),
             Map.entry(
                     "websocket-reconnection-mode",
-                    "has no counterpart here; pages connect again by themselves with kind: shiny and the app's path"),
-            Map.entry("template-properties", "has no counterpart"),
+                    "is not supported for container apps; pages reconnect" + " automatically if the app is defined with kind: shiny and a path"),
+            Map.entry("template-properties", "is not supported"),
             Map.entry(
                     "kubernetes-pod-patches",
-                    "has no counterpart: say by env and container.volumes what it gives the container, but no secrets"),
-            Map.entry("container-env-file", "isn't carried over: write its variables into env, but no secrets"),
-            Map.entry("container-privileged", "can't be had: no container runs as root or with more rights"),
+                    "is not supported: use env and container.volumes to pass variables" + " and files to the container, but do not put secrets in env"),
+            Map.entry("container-env-file", "was not imported: copy the file's variables to env, except for secrets"),
+            Map.entry("container-privileged", "is not supported: containers never run as root or with extra privileges"),
             Map.entry("docker-registry-domain", REGISTRY),
             Map.entry("docker-registry-username", REGISTRY),
             Map.entry("docker-registry-password", REGISTRY),
-            Map.entry("http-headers", "aren't carried over: an app gets X-SP-UserId and X-SP-UserGroups"),
+            Map.entry("http-headers", "was not imported: apps receive the headers X-SP-UserId and X-SP-UserGroups"),
             Map.entry("add-default-http-headers", NOT_NEEDED),
-            Map.entry("stop-on-logout", "has no meaning: sessions outlive a sign-out"),
+            Map.entry("stop-on-logout", "is not supported: sessions keep running after the user signs out"),
             Map.entry("seats-per-container", PERSONAL),
             Map.entry("minimum-seats-available", PERSONAL),
-            Map.entry("allow-container-re-use", "can't be had: nobody gets a session that another user has had"),
+            Map.entry("allow-container-re-use", "is not supported: a session is never reused for another user"),
             Map.entry(
                     "scale-down-delay",
-                    "has no counterpart: a warm session that nobody took is replaced after warm.ttl, 12h if nothing is"
-                            + " said"),
+                    "is not supported: an unused warm session is replaced after warm.ttl (default: 12h)"),
             Map.entry("track-app-url", NOT_NEEDED),
             Map.entry("cache-headers-mode", NOT_NEEDED));
 
@@ -144,17 +140,16 @@ final class ShinyProxyApps {
             notes.add(
                     where,
                     id.isEmpty()
-                            ? "the app " + SettingsTree.shown(name) + " is left out: it has no id"
+                            ? "the app " + SettingsTree.shown(name) + " was not imported: it has no id"
                             : spec.has("external-url")
-                                    ? "the app " + id.get() + " is left out: it only leads to another site"
-                                    : "more than " + SettingsReader.APPS_MOST
-                                            + " apps can't be had: this one is left out");
+                                    ? "the app " + id.get() + " was not imported: it is only a link to another site"
+                                    : "this app was not imported: Carrel supports at most " + SettingsReader.APPS_MOST + " apps");
             return;
         }
         if (!id.equals(AppId.nearest(name)))
             notes.add(
                     where,
-                    "the app " + SettingsTree.shown(name) + " is called " + id.get() + ", since another has its name");
+                    "the app " + SettingsTree.shown(name) + " was renamed to " + id.get() + ", because another app has the same name");
         written.add(id.get());
         comments(where).forEach(yaml::comment);
         yaml.open(id.get().value());
@@ -175,7 +170,7 @@ final class ShinyProxyApps {
         life(yaml, spec, open);
         parameters.write(yaml, given);
         spec.dropUsual("scale-down-delay", "2");
-        spec.rest(ADVICE, "has no counterpart");
+        spec.rest(ADVICE, "is not supported");
         yaml.close();
     }
 
@@ -191,11 +186,10 @@ final class ShinyProxyApps {
         }
         notes.add(
                 where,
-                "the image of " + id + " is still to be completed: "
+                "set the image of " + id + " in the new settings file: "
                         + (image.isEmpty()
-                                ? "none is named here"
-                                : "\"" + SettingsTree.shown(image)
-                                        + "\" is no name, or holds what this file doesn't say"));
+                                ? "this file does not specify an image"
+                                : "\"" + SettingsTree.shown(image) + "\" is not a valid image name, or uses a value that this file does not define"));
         if (!image.isEmpty()) yaml.comment("image: " + SettingsTree.shown(image));
         yaml.value("image", ContainerReader.TO_BE_COMPLETED + id);
     }
@@ -226,8 +220,8 @@ final class ShinyProxyApps {
         if (!isOne)
             notes.add(
                     network,
-                    (wanted.equals("host") ? "the machine's own network" : SettingsTree.shown(wanted))
-                            + " can't be an app's network here: it is in bridge now");
+                    (wanted.equals("host") ? "the host network" : SettingsTree.shown(wanted))
+                            + " can't be used as an app's network; the app now uses the bridge network");
         more.put("network", isOne ? wanted : "bridge");
         List<String> volumes = volumes(spec);
         Map<String, String> labels = labels(spec);
@@ -243,9 +237,7 @@ final class ShinyProxyApps {
         if (spec.take("target-path").isPresent())
             notes.add(
                     target,
-                    "target-path isn't carried over: the app sees its addresses from / on, and finds the path before"
-                            + " them in X-Forwarded-Prefix. One that can't use that, as Jupyter, needs host names of its"
-                            + " own: sessions.domain");
+                    "target-path was not imported: the app receives request paths that start at /, with the" + " public prefix in the X-Forwarded-Prefix header. Apps that do not support this header," + " such as Jupyter, need a separate host name for each session (sessions.domain)");
         return volumes.stream().anyMatch(volume -> volume.contains("{user}"));
     }
 
@@ -257,12 +249,11 @@ final class ShinyProxyApps {
             if (text.contains("#{") || text.contains("${"))
                 notes.add(
                         value.where(),
-                        "the label " + SettingsTree.shown(name) + " isn't carried over: it holds an expression");
+                        "the label " + SettingsTree.shown(name) + " was not imported: it contains an expression");
             else if (!Container.isLabel(name, text) || labels.size() == Container.LABELS_MOST)
                 notes.add(
                         value.where(),
-                        "the label " + SettingsTree.shown(name) + " isn't carried over: an app has at most "
-                                + Container.LABELS_MOST + ", named without spaces");
+                        "the label " + SettingsTree.shown(name) + " was not imported: an app can have at most " + Container.LABELS_MOST + " labels, and label names can't contain spaces");
             else labels.put(name, text);
         });
         return labels;
@@ -276,13 +267,11 @@ final class ShinyProxyApps {
             else
                 notes.add(
                         text.where(),
-                        "this volume isn't carried over: it must be a directory of the machine, with {user} for who the"
-                                + " session is for");
+                        "this volume was not imported: its source must be a directory on" + " the host, and the only supported placeholder is {user}");
             if (isVolume(volume) && volume.contains("{user}"))
                 notes.add(
                         text.where(),
-                        "nobody makes these directories here: each user's must be there and theirs. Or leave the volume"
-                                + " out and say files: true, for a home that stays");
+                        "Carrel does not create per-user volume directories, so each directory must" + " already exist and belong to its user. Alternatively, remove the volume and" + " set files: true to give each user a persistent home directory");
         }
         return volumes;
     }
@@ -314,8 +303,7 @@ final class ShinyProxyApps {
             yaml.list("groups", List.of(ADMIN));
             notes.add(
                     strict,
-                    "access-strict-expression isn't carried over: only administrators may start this app, until you say"
-                            + " who by users and groups");
+                    "access-strict-expression was not imported: only administrators" + " can start this app until you set users or groups for it");
             return false;
         }
         Optional<SourcePosition> limited = Stream.of("access-groups", "access-users", "access-expression")
@@ -325,7 +313,7 @@ final class ShinyProxyApps {
         SourcePosition expression = spec.where("access-expression");
         if (spec.take("access-expression").isPresent())
             notes.add(
-                    expression, "access-expression isn't carried over: say who may start the app by users and groups");
+                    expression, "access-expression was not imported: set users or groups to control who can start the app");
         List<String> named = named(spec, "access-groups", "group", ShinyProxyApps::group);
         groups.addAll(named);
         List<String> users = named(
@@ -342,11 +330,10 @@ final class ShinyProxyApps {
         if (usual.anybody())
             notes.add(
                     limited.get(),
-                    "nobody signed in there, and who this names had no way to say so: up to ShinyProxy 3.1 the app was"
-                            + " open to everybody, later to nobody. Here it is for those named; visitors: true opens it");
+                    "this access rule could not work without authentication: up to ShinyProxy" + " 3.1 the app was open to everyone, and in later versions to no one. Carrel" + " enforces the rule; set visitors: true to open the app to everyone");
         if (users.isEmpty() && named.isEmpty()) {
             yaml.list("groups", List.of(ADMIN));
-            notes.add(limited.get(), "nobody could be named who may start this app: now only administrators may");
+            notes.add(limited.get(), "none of this app's access rules could be imported," + " so only administrators can start the app");
         }
         return false;
     }
@@ -359,9 +346,7 @@ final class ShinyProxyApps {
             if (fits.isEmpty())
                 notes.add(
                         text.where(),
-                        "the " + what + " \"" + SettingsTree.shown(text.value())
-                                + "\" may not start this app any more: a name"
-                                + " is 1 to 64 of letters, digits and _ . @ - here, first a letter; give it another");
+                        "the " + what + " \"" + SettingsTree.shown(text.value()) + "\" can no longer start this app, because the name is not valid in Carrel; choose a name" + " of 1 to 64 characters (letters, digits and _ . @ -) that starts with a letter");
         }
         return named;
     }
@@ -374,20 +359,19 @@ final class ShinyProxyApps {
                 notes.add(
                         value.where(),
                         SettingsTree.shown(name)
-                                + " looks like a secret and isn't carried over: variables can be read by others"
-                                + " of the machine; let the app read it from a file, by a volume");
+                                + " looks like a secret and was not imported, because other accounts on the machine can" + " read environment variables; have the app read the secret from a file in a volume");
             else if (text.matches(EXPRESSION_OF_USER))
                 notes.add(
                         value.where(),
-                        SettingsTree.shown(name) + " isn't carried over: who uses it is in SHINYPROXY_USERNAME");
+                        SettingsTree.shown(name) + " was not imported: the app can read the user name from SHINYPROXY_USERNAME");
             else if (text.contains("#{") || text.contains("${"))
                 notes.add(
                         value.where(),
-                        "this variable holds what the file doesn't say; write what it comes to into env");
+                        "this variable was not imported: it uses a value that this file does" + " not define; add the variable to env with its final value");
             else if (!AppReader.isVariable(name))
                 notes.add(
                         value.where(),
-                        SettingsTree.shown(name) + " isn't carried over: a variable has a-z A-Z 0-9 _ only");
+                        SettingsTree.shown(name) + " was not imported: variable names can only contain letters, digits and _");
             else environment.put(name, text);
         });
         if (environment.isEmpty()) return;
@@ -414,7 +398,7 @@ final class ShinyProxyApps {
         if (most.isEmpty())
             notes.add(
                     limitAt,
-                    "memory has no limit, as before: one session may take all there is. memory-limit: 4G ends it alone");
+                    "this app has no memory limit, as in ShinyProxy, so one session can use all available" + " memory; set a limit such as memory-limit: 4G to stop only the session that exceeds it");
         spec.text("container-cpu-request").flatMap(ShinyProxyApps::cores).ifPresent(share -> yaml.value("cpu", share));
         spec.text("container-cpu-limit")
                 .flatMap(ShinyProxyApps::cores)
@@ -445,7 +429,7 @@ final class ShinyProxyApps {
 
     private Optional<Long> memory(String text, SourcePosition where) {
         Optional<Long> bytes = bytes(text);
-        if (bytes.isEmpty()) notes.add(where, "no amount of memory: " + SettingsTree.shown(text));
+        if (bytes.isEmpty()) notes.add(where, "invalid memory size: " + SettingsTree.shown(text));
         return bytes;
     }
 

@@ -27,9 +27,9 @@ public final class ShinyProxyFile {
     private static final String BY_NOBODY = "none";
 
     private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "localhost", "::1");
-    private static final String NO_LOOKS = "has no counterpart: the portal looks as it does";
+    private static final String NO_LOOKS = "is not supported: the portal's layout can't be customized";
     private static final String OTHER_SIGN_IN =
-            "isn't carried over: say how people sign in by sign-in.providers, or by the users file";
+            "was not imported: set up sign-in with sign-in.providers or the users file";
 
     private static final Map<String, String> ADVICE = Map.ofEntries(
             Map.entry("heartbeat-rate", ""),
@@ -38,22 +38,22 @@ public final class ShinyProxyFile {
             Map.entry("usage-stats-password", ""),
             Map.entry(
                     "landing-page",
-                    "has no counterpart: whoever signs in sees the apps; a link to /app/NAME leads into one"),
+                    "is not supported: users see the list of apps after" + " signing in; link to /app/NAME to open an app directly"),
             Map.entry("recover-running-proxies", ""),
             Map.entry("recover-running-proxies-from-different-config", ""),
             Map.entry("store-mode", ""),
             Map.entry(
                     "seat-wait-time",
-                    "isn't carried over: who finds no seat free keeps a place in line while the page is open"),
+                    "was not imported: when no seat is free, users wait" + " in a queue for as long as their page is open"),
             Map.entry(
                     "logo-url",
-                    "isn't carried over: put the picture beside the new settings and name it in portal.logo"),
+                    "was not imported: put the image next to the new" + " settings file and set portal.logo to its file name"),
             Map.entry("favicon-path", NO_LOOKS),
             Map.entry("template-path", NO_LOOKS),
             Map.entry("body-classes", NO_LOOKS),
             Map.entry("my-apps-mode", NO_LOOKS),
-            Map.entry("hide-navbar", "has no counterpart: the bar on a session's page is slim and can be folded"),
-            Map.entry("notification-message", "has no counterpart: tell your users by other means"),
+            Map.entry("hide-navbar", "is not supported, but users can collapse the toolbar on a session's page"),
+            Map.entry("notification-message", "was not imported: use the notices setting to show a message to all users"),
             Map.entry("ldap", OTHER_SIGN_IN),
             Map.entry("openid", OTHER_SIGN_IN),
             Map.entry("saml", OTHER_SIGN_IN),
@@ -62,18 +62,17 @@ public final class ShinyProxyFile {
             Map.entry("kerberos", OTHER_SIGN_IN),
             Map.entry("webservice", OTHER_SIGN_IN),
             Map.entry("custom-header", OTHER_SIGN_IN),
-            Map.entry("container-log-path", "isn't needed: carrel logs shows what a session printed"),
+            Map.entry("container-log-path", "is not needed: use carrel logs to view a session's output"),
             Map.entry(
                     "usage-stats-url",
-                    "isn't carried over: the ledger counts who used what (carrel ledger); ledger.database has it in"
-                            + " PostgreSQL"),
-            Map.entry("stop-proxies-on-shutdown", "has no meaning: sessions outlive a stop and a restart"),
-            Map.entry("default-stop-proxy-on-logout", "has no meaning: sessions outlive a sign-out"),
-            Map.entry("kubernetes", "has no counterpart: a cluster is made of machines (carrel invite)"),
-            Map.entry("ecs", "has no counterpart: a cluster is made of machines (carrel invite)"),
-            Map.entry("realm-id", "has no counterpart: apps find no SHINYPROXY_REALM_ID"),
-            Map.entry("same-site-cookie", "can't be chosen: cookies aren't sent to frames on other sites"),
-            Map.entry("api-security", "can't be chosen: other sites' pages may not ask the interface"));
+                    "was not imported: Carrel records usage in its ledger (see carrel" + " ledger); set ledger.database to store the ledger in PostgreSQL"),
+            Map.entry("stop-proxies-on-shutdown", "is not supported: sessions keep running when Carrel stops or restarts"),
+            Map.entry("default-stop-proxy-on-logout", "is not supported: sessions keep running after the user signs out"),
+            Map.entry("kubernetes", "is not supported: Carrel manages its own cluster; add nodes with carrel invite"),
+            Map.entry("ecs", "is not supported: Carrel manages its own cluster; add nodes with carrel invite"),
+            Map.entry("realm-id", "is not supported: SHINYPROXY_REALM_ID is not set for apps"),
+            Map.entry("same-site-cookie", "is not configurable: cookies are not sent to frames on other sites"),
+            Map.entry("api-security", "is not configurable: pages on other sites can't call the API"));
 
     private static final Map<String, String> DOCKER = Map.of(
             "port-range-start", "",
@@ -84,16 +83,16 @@ public final class ShinyProxyFile {
 
     private static final Map<String, String> BESIDE = Map.of(
             "shiny", "",
-            "spring", "isn't Carrel's: nothing of it is carried over",
-            "management", "isn't needed: /health/live, /health/ready and /metrics are on the portal's own port",
-            "logging", "isn't carried over: Carrel writes to standard output, as log says",
-            "server", "isn't carried over");
+            "spring", "was not imported: Spring settings do not apply to Carrel",
+            "management", "is not needed: /health/live, /health/ready and /metrics are served on the portal's port",
+            "logging", "was not imported: Carrel logs to standard output, and the log setting selects the format",
+            "server", "was not imported");
 
     private static final Map<String, String> SERVER = Map.of(
-            "servlet", "isn't carried over: the portal is at /, not below another path",
+            "servlet", "was not imported: the portal is always served at /, not under a subpath",
             "ssl",
-                    "isn't carried over: tls wants certificate and key as PEM; openssl pkcs12 -in KEYSTORE -nodes gives them",
-            "frame-options", "isn't carried over: embed in an app names the sites whose pages may show it",
+                    "was not imported: the tls setting requires the certificate and key as" + " PEM files; export them with openssl pkcs12 -in KEYSTORE -nodes",
+            "frame-options", "was not imported: use each app's embed setting to list the sites that can embed the app",
             "compression", "");
 
     private final String named;
@@ -122,10 +121,10 @@ public final class ShinyProxyFile {
         SettingsTree.Fields tree = ofVersion2(new SpringDocuments(profiles, notes).together(documents));
         SpringSection top = new SpringSection(tree, new SpringAnswers(tree), notes);
         if (!top.has("proxy"))
-            throw new IOException(named + " holds no section proxy: is it the application.yml of ShinyProxy?");
+            throw new IOException(named + " has no proxy section; check that it is ShinyProxy's application.yml");
         SpringSection proxy = top.section("proxy");
         YamlText yaml = new YamlText();
-        yaml.comment("What " + Path.of(named).getFileName() + " of ShinyProxy said, by carrel import shinyproxy.");
+        yaml.comment("Generated by carrel import shinyproxy from " + Path.of(named).getFileName() + ".");
         yaml.value("compat", "shinyproxy");
         ShinyProxyLooks looks = ShinyProxyLooks.of(proxy);
         looks.write(yaml);
@@ -142,11 +141,11 @@ public final class ShinyProxyFile {
                 new ShinyProxyApps(notes, lines, looks, usual(proxy, docker, signIn, signInAt, provider.isPresent()));
         apps.write(yaml, proxy.sections("specs"));
         provider.ifPresent(it -> it.write(yaml, apps.groups(), adminGroups));
-        docker.rest(DOCKER, "has no counterpart");
+        docker.rest(DOCKER, "is not supported");
         proxy.dropUsual("landing-page", "/");
         proxy.dropUsual("seat-wait-time", "300000");
-        proxy.rest(ADVICE, "has no counterpart");
-        top.rest(BESIDE, "isn't ShinyProxy's, nor Carrel's");
+        proxy.rest(ADVICE, "is not supported");
+        top.rest(BESIDE, "was not imported: it is not a ShinyProxy setting");
         return new ImportResult(yaml.toString(), apps.count(), people, notes.all());
     }
 
@@ -190,7 +189,7 @@ public final class ShinyProxyFile {
                         .isPresent()
                 | server.text("use-forward-headers").filter("true"::equals).isPresent();
         server.take("secure-cookies");
-        server.rest(SERVER, "isn't carried over");
+        server.rest(SERVER, "was not imported");
         yaml.value(
                 "listen",
                 "127.0.0.1:"
@@ -201,15 +200,13 @@ public final class ShinyProxyFile {
         if (behind && everywhere)
             notes.add(
                     port,
-                    "only a proxy on this machine reaches the portal now: for one elsewhere, or in a container, give its"
-                            + " address in trusted-proxies, and listen: 0.0.0.0:8080");
+                    "only a reverse proxy on this machine can now reach the portal; if" + " your proxy runs on another machine or in a container, add its" + " address to trusted-proxies and set listen: 0.0.0.0:8080");
         else if (everywhere)
             notes.add(
                     port,
-                    "ShinyProxy listened to all machines in plain http; here it is this machine only, until you give it"
-                            + " tls, or a proxy in front (trusted-proxies), or say insecure: true (listen: 0.0.0.0:8080)");
-        yaml.comment("hosts: [shiny.example.org]     <- the name in your users' address bar");
-        yaml.comment("All apps on the portal's own host name, as before. Better: docs/guide/security.md, own origins.");
+                    "ShinyProxy accepted plain HTTP from any machine, but Carrel accepts" + " connections only from this machine. For remote access, set listen:" + " 0.0.0.0:8080 together with tls, a reverse proxy (trusted-proxies) or insecure: true");
+        yaml.comment("hosts: [shiny.example.org]     <- the host name that users enter in their browser");
+        yaml.comment("All apps share the portal's host name, as before. For" + " a safer setup, see docs/guide/security.md.");
         yaml.map("sessions", Map.of("domain", "none"));
     }
 
@@ -221,8 +218,7 @@ public final class ShinyProxyFile {
         if (url.isPresent() && socket.isEmpty())
             notes.add(
                     where,
-                    "Carrel asks the container engine of its own machine, by its socket: close this port, which makes"
-                            + " root of whoever reaches it");
+                    "Carrel connects to the local container engine through its Unix socket;" + " close this TCP port, because anyone who can reach it has root access");
         if (most.isEmpty() && socket.isEmpty()) return;
         yaml.open("node");
         most.ifPresent(number -> yaml.map("capacity", Map.of("sessions", number)));
@@ -237,13 +233,11 @@ public final class ShinyProxyFile {
         engine.ifPresent(word -> notes.add(
                 backend,
                 SettingsTree.shown(word)
-                        + " isn't used: each machine runs containers by its own Docker Engine, and several"
-                        + " machines make a cluster (carrel invite)"));
+                        + " is not used: each node runs containers with its own Docker" + " Engine; add nodes to the cluster with carrel invite"));
         if (signIn.equals(BY_NOBODY))
             notes.add(
                     signInAt,
-                    "nobody signed in there: apps that name nobody are open to visitors, as before, 100 at once"
-                            + " and 10 of one address (limits); administrators sign in by the users file");
+                    "ShinyProxy did not require sign-in, so apps without access rules stay open to" + " anonymous visitors. By default, Carrel allows 100 visitors at a time and 10 per IP" + " address (see limits). Administrators sign in with an account in the users file");
         else if (!signIn.equals(BY_FILE) && !byProvider) notes.add(signInAt, "authentication " + OTHER_SIGN_IN);
         SourcePosition heartbeat = proxy.where("heartbeat-timeout");
         Optional<String> timeout = proxy.text("heartbeat-timeout");
@@ -270,8 +264,7 @@ public final class ShinyProxyFile {
             if (proxy.take("users").isPresent())
                 notes.add(
                         users,
-                        "users had no meaning there with authentication: " + SettingsTree.shown(signIn)
-                                + ", and aren't carried over; write your own");
+                        "the users list was not imported, because ShinyProxy ignored it with authentication: " + SettingsTree.shown(signIn) + "; add the users that you need to Carrel");
             return people;
         }
         for (SpringSection user : proxy.sections("users")) {
@@ -287,15 +280,15 @@ public final class ShinyProxyFile {
             if (!UserId.isWellFormed(name) || password.isEmpty())
                 notes.add(
                         where,
-                        "this user is left out: "
+                        "this user was not imported: "
                                 + (password.isEmpty()
-                                        ? "a password is needed"
-                                        : "a name is 1 to 64 of a-z 0-9 _ . @ -, first a letter or _"));
+                                        ? "the password is missing"
+                                        : "user names must have 1 to 64 characters (a-z, 0-9" + " and _ . @ -) and start with a letter or _"));
             else if (!names.add(name))
                 notes.add(
-                        where, "this user is left out, as there: the same name stands above, in other letters or not");
+                        where, "this user was not imported: an earlier entry has the same name" + " (ignoring case), so ShinyProxy also ignored this entry");
             else people.add(new Person(new UserId(name), password.get(), groups));
-            user.rest(Map.of(), "isn't carried over");
+            user.rest(Map.of(), "was not imported");
         }
         return people;
     }

@@ -17,8 +17,8 @@ record ShinyProxyLooks(Optional<String> title, Map<String, String> groups) {
             SpringSection properties = group.section("properties");
             Optional<String> name = properties.text("display-name").or(() -> id);
             if (id.isPresent() && name.isPresent()) groups.put(id.get(), name.get());
-            properties.rest(Map.of(), "has no counterpart");
-            group.rest(Map.of(), "has no counterpart");
+            properties.rest(Map.of(), "is not supported");
+            group.rest(Map.of(), "is not supported");
         }
         return new ShinyProxyLooks(proxy.text("title"), groups);
     }

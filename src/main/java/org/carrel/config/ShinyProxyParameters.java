@@ -82,8 +82,7 @@ final class ShinyProxyParameters {
         else
             notes.add(
                     where,
-                    "the parameter " + SettingsTree.shown(id) + " isn't carried over: write it as choices of the app,"
-                            + " which begin with an option for everybody");
+                    "the parameter " + SettingsTree.shown(id) + " was not imported: add it to the app's choices, with a" + " first option that is available to all users");
     }
 
     /// By the id of the parameter and by value, in their order.
@@ -92,7 +91,7 @@ final class ShinyProxyParameters {
         if (sets.size() > 1 && definitions.size() > 1)
             notes.add(
                     sets.get(1).where(),
-                    "which values of parameters go together isn't carried over: each can be chosen with each");
+                    "restrictions on combinations of parameter values were" + " not imported: users can choose any combination");
         for (SpringSection set : sets) {
             SpringSection access = set.section("access-control");
             boolean isLimited = access.has("groups") || access.has("users") || access.has("expression");

@@ -63,7 +63,7 @@ final class ShinyProxySignIn {
         else directory(yaml);
         groups(yaml, groups, adminGroups);
         yaml.close().close().close();
-        said.rest(Map.of("starttls", "", "logout-url", "", "token-url", "", "jwks-url", ""), "isn't carried over");
+        said.rest(Map.of("starttls", "", "logout-url", "", "token-url", "", "jwks-url", ""), "was not imported");
     }
 
     private void openId(YamlText yaml) {
@@ -78,8 +78,7 @@ final class ShinyProxySignIn {
         if (issuer.isEmpty())
             notes.add(
                     where,
-                    "the issuer of the provider is guessed: take what it calls `issuer` in its"
-                            + " /.well-known/openid-configuration");
+                    "the issuer URL is a guess; check it against the `issuer` field in" + " the identity provider's /.well-known/openid-configuration");
         said.text("client-id").ifPresent(id -> yaml.value("client-id", id));
         secret(yaml, "client-secret", "client-secret-file", "openid-secret");
         List<String> scopes = new ArrayList<>(List.of("openid", "email"));
@@ -87,7 +86,7 @@ final class ShinyProxySignIn {
         yaml.list("scopes", scopes);
         yaml.value("username", said.text("username-attribute").orElse("email"));
         said.text("roles-claim").ifPresent(claim -> yaml.value("groups-from", claim));
-        notes.add(where, "the provider must know Carrel's addresses: carrel check says which to register there");
+        notes.add(where, "register Carrel's URLs with the identity provider; carrel check lists them");
     }
 
     private void directory(YamlText yaml) {
@@ -115,8 +114,7 @@ final class ShinyProxySignIn {
                 && said.text("starttls").isEmpty())
             notes.add(
                     where,
-                    "passwords went to the directory in the clear; here they are encrypted by StartTLS: where it can't do"
-                            + " that, write ldaps://, or insecure: true");
+                    "ShinyProxy sent passwords to the LDAP server unencrypted, but Carrel uses StartTLS;" + " if the server does not support StartTLS, use ldaps:// or set insecure: true");
     }
 
     private static String below(Optional<String> place, String base) {
@@ -129,7 +127,7 @@ final class ShinyProxySignIn {
         SourcePosition at = said.where(key);
         if (said.take(key).isEmpty()) return;
         yaml.value(fileKey, file);
-        notes.add(at, key + " isn't copied: write it into the file " + file + " beside carrel.yaml, for root alone");
+        notes.add(at, key + " was not copied: save it in the file " + file + " next to carrel.yaml, readable only by root");
     }
 
     /// Upper case meant nothing there either.

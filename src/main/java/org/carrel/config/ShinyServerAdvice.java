@@ -12,18 +12,16 @@ import org.carrel.config.ShinyServerText.Directive;
 /// What is told of each directive that isn't carried over, or not wholly.
 final class ShinyServerAdvice {
     static final String NO_LIST =
-            "apps have new addresses, /app/NAME, and visitors see no list of them: give people the links, or let a proxy"
-                    + " in front lead from the old ones";
-    static final String FRAMES = "other sites' pages may show an app within them only where its embed names the site";
+            "apps have new URLs (/app/NAME), and anonymous visitors do not see a list of" + " apps; share the new links, or redirect the old URLs in a reverse proxy";
+    static final String FRAMES = "other sites can embed an app only if they are listed in the app's embed setting";
     static final String ERRORS =
-            "users see an app's errors as R tells them: options(shiny.sanitize.errors = TRUE) in the app hides them, as"
-                    + " before";
+            "users now see an app's full R error messages; to hide them as" + " before, set options(shiny.sanitize.errors = TRUE) in the app";
 
-    private static final String LOGS = "isn't carried over: carrel logs shows what a session printed";
-    private static final String SOCKJS = "has no meaning: there is nothing between a page and its app but WebSockets";
+    private static final String LOGS = "was not imported: use carrel logs to view a session's output";
+    private static final String SOCKJS = "is not supported: pages always connect to their app with WebSockets";
     private static final String HOMES =
-            "isn't carried over: name each app of the users that is to stay in apps, with a path that others may read";
-    private static final String SIGN_IN = "isn't carried over: people sign in by the users file (htpasswd -nB NAME)";
+            "was not imported: add each user app that you want to keep to the" + " apps section, with a path that other accounts can read";
+    private static final String SIGN_IN = "was not imported: add users with carrel user add NAME, or set up sign-in.providers";
 
     /// what has its place in the new settings, is told where that is written, or is missed by nobody
     private static final Set<String> CARRIED = Set.of(
@@ -49,38 +47,36 @@ final class ShinyServerAdvice {
     private static final Map<String, String> ADVICE = Map.ofEntries(
             Map.entry(
                     "run_as",
-                    "isn't carried over: where Carrel is started as root each session runs as a system user of its own,"
-                            + " who may read the app's files and write none of them"),
+                    "was not imported: when Carrel is started as root, each session runs as a" + " separate system user with read-only access to the app's files"),
             Map.entry("log_dir", LOGS),
             Map.entry("preserve_logs", LOGS),
             Map.entry("log_file_mode", LOGS),
             Map.entry("log_as_user", LOGS),
-            Map.entry("access_log", "isn't carried over: the audit log says who started what"),
+            Map.entry("access_log", "was not imported: the audit log records who started each session"),
             Map.entry("user_dirs", HOMES),
             Map.entry("user_apps", HOMES),
             Map.entry("members_of", HOMES),
-            Map.entry("redirect", "isn't carried over: let a proxy in front lead there"),
+            Map.entry("redirect", "was not imported: set up the redirect in a reverse proxy"),
             Map.entry(
                     "app_idle_timeout",
-                    "isn't carried over: R ends a minute after the last visitor has left; warm: {min-free: 1} in an app"
-                            + " keeps one ready"),
-            Map.entry("http_keepalive_timeout", "isn't carried over: limits.keep-alive says it here"),
+                    "was not imported: the R process stops one minute after the last visitor" + " leaves; to keep a process ready, set warm: {min-free: 1} for the app"),
+            Map.entry("http_keepalive_timeout", "was not imported: use limits.keep-alive instead"),
             Map.entry("sockjs_heartbeat_delay", SOCKJS),
             Map.entry("sockjs_disconnect_delay", SOCKJS),
-            Map.entry("disable_websockets", SOCKJS + "; proxies in front must let them through"),
-            Map.entry("disable_protocols", SOCKJS + "; proxies in front must let them through"),
-            Map.entry("google_analytics_id", "has no counterpart: put the tag into the app's own page"),
-            Map.entry("template_dir", "has no counterpart: the pages look as they do"),
-            Map.entry("bookmark_state_dir", "isn't carried over: states that were saved on the server stay there"),
-            Map.entry("allow_app_override", "has no counterpart: .shiny_app.conf isn't read; say it in apps"),
-            Map.entry("python", "isn't carried over: name the program in the app's command"),
+            Map.entry("disable_websockets", SOCKJS + "; reverse proxies must allow WebSocket connections"),
+            Map.entry("disable_protocols", SOCKJS + "; reverse proxies must allow WebSocket connections"),
+            Map.entry("google_analytics_id", "is not supported: add the tracking tag to the app's own page"),
+            Map.entry("template_dir", "is not supported: Carrel's pages can't be replaced with templates"),
+            Map.entry("bookmark_state_dir", "was not imported: bookmarks saved by Shiny Server are not moved to Carrel"),
+            Map.entry("allow_app_override", "is not supported: Carrel does not read" + " .shiny_app.conf; put those settings in the apps section"),
+            Map.entry("python", "was not imported: specify the Python interpreter in the app's command"),
             Map.entry(
                     "utilization_scheduler",
-                    "is carried over but for its share: another R begins when the others are full"),
+                    "was imported without its load factor: a new R process" + " starts only when the existing ones are full"),
             Map.entry(
                     "ssl",
-                    "isn't carried over: say tls: {certificate: FILE, key: FILE}, both as PEM, and listen: 0.0.0.0:443"),
-            Map.entry("admin", "isn't needed: administrators see all sessions on the portal"),
+                    "was not imported: set tls: {certificate: FILE, key:" + " FILE} with PEM files, and listen: 0.0.0.0:443"),
+            Map.entry("admin", "is not needed: administrators can see all sessions in the portal"),
             Map.entry("directory_index", NO_LIST),
             Map.entry("sanitize_errors", ERRORS));
 
@@ -107,7 +103,7 @@ final class ShinyServerAdvice {
         String advice = ADVICE.get(name);
         if (advice == null)
             return Optional.of(
-                    SettingsTree.shown(name) + " is unknown to Shiny Server's documentation, and isn't carried over");
+                    SettingsTree.shown(name) + " was not imported: it is not a documented Shiny Server directive");
         boolean whole = List.of(NO_LIST, ERRORS).contains(advice);
         return Optional.of(whole ? advice : name + " " + advice);
     }

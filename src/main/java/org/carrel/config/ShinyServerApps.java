@@ -67,7 +67,7 @@ final class ShinyServerApps {
 
     private void locations(ShinyServerScope scope) {
         for (Directive inner : scope.self().inner()) if (inner.is("location")) locations(scope.below(inner));
-        if (scope.isVain()) note(scope.self(), "this location holds no apps: it has neither site_dir nor app_dir");
+        if (scope.isVain()) note(scope.self(), "this location has no apps, because it has neither site_dir nor app_dir");
         scope.own("app_dir").ifPresent(said -> path(said).ifPresent(path -> app(scope, said, path, scope.path())));
         scope.own("site_dir").ifPresent(said -> path(said).ifPresent(root -> site(scope, said, root)));
     }
@@ -75,7 +75,7 @@ final class ShinyServerApps {
     private Optional<Path> path(Directive said) {
         Path path = Path.of(said.first()).normalize();
         if (path.isAbsolute()) return Optional.of(path);
-        note(said, said.name() + " is left out: its path must begin with a /");
+        note(said, said.name() + " was not imported: its path must be absolute");
         return Optional.empty();
     }
 
@@ -84,21 +84,19 @@ final class ShinyServerApps {
             if (absent.isEmpty()) absent = Optional.of(root);
             note(
                     said,
-                    "there is no " + root + " on this machine. Import the file where the apps are, and each gets its"
-                            + " entry"
+                    root + " does not exist on this machine. Run the import on the" + " machine that has the apps to get an entry for each app"
                             + (absent.get().equals(root)
-                                    ? "; until then what comes to lie there is an app for who signs in (apps-directory)"
+                                    ? "; until then, any app that you put in this directory is" + " available to signed-in users (apps-directory)"
                                     : ""));
             return;
         }
         ShinyServerSite site = ShinyServerSite.of(root);
         for (Path left : site.left())
-            note(said, left + " wasn't looked into: it is closed to you, or too deep; name its apps in apps");
+            note(said, left + " was not scanned, because it is not readable or is" + " nested too deeply; add its apps to the apps section");
         note(
                 said,
-                (site.apps().isEmpty() ? root + " holds no app yet. Those" : "apps")
-                        + " that come to lie there later need an entry of their own in apps; other files there, such as"
-                        + " index.html, are for a proxy in front to serve");
+                (site.apps().isEmpty() ? root + " contains no apps yet; apps" : "apps")
+                        + " that you add to this site_dir later need their own entry in the apps" + " section; use a reverse proxy to serve static files such as index.html");
         for (Path app : site.apps()) {
             String below = root.relativize(app).toString();
             String address =
@@ -115,7 +113,7 @@ final class ShinyServerApps {
                 .map(wanted -> wanted.unlike(written));
         Optional<String> obstacle = obstacle(path, id);
         if (id.isEmpty() || obstacle.isPresent()) {
-            note(said, path + " is left out: " + obstacle.orElse(""));
+            note(said, path + " was not imported: " + obstacle.orElse(""));
             return;
         }
         written.add(id.get());
@@ -133,15 +131,14 @@ final class ShinyServerApps {
 
     private Optional<String> obstacle(Path path, Optional<AppId> id) {
         if (written.size() == SettingsReader.APPS_MOST)
-            return Optional.of("there are " + SettingsReader.APPS_MOST + " apps, and can't be more");
-        if (id.isEmpty()) return Optional.of("an app's name needs letters or digits; give it one in apps");
+            return Optional.of("Carrel supports at most " + SettingsReader.APPS_MOST + " apps");
+        if (id.isEmpty()) return Optional.of("an app name must contain letters or digits; add the" + " app to the apps section under a valid name");
         return switch (ShinyServerSite.programIn(path)) {
             case PYTHON ->
                 Optional.of(
-                        "it is Shiny for Python; say kind: web and command: [shiny, run, --port, \"{port}\", app.py]");
+                        "it is a Shiny for Python app; add it with kind: web and" + " command: [shiny, run, --port, \"{port}\", app.py]");
             case QUARTO ->
-                Optional.of("it is a document of Quarto; say kind: web and command: [quarto, serve, FILE.qmd, --port,"
-                        + " \"{port}\", --no-browser]");
+                Optional.of("it is a Quarto document; add it with kind: web and command:" + " [quarto, serve, FILE.qmd, --port, \"{port}\", --no-browser]");
             case SHINY, NONE -> Optional.empty();
         };
     }
@@ -174,7 +171,7 @@ final class ShinyServerApps {
         else if (open) yaml.value("idle", UNUSED_PAGES);
         Optional<Directive> start = scope.find("app_init_timeout");
         int wait = number(start, 0, 0);
-        if (wait > START_MOST) note(start.get(), "app_init_timeout is 1h here, the longest there is");
+        if (wait > START_MOST) note(start.get(), "app_init_timeout was reduced to 1h, the maximum start timeout");
         if (wait > 0 && wait != USUAL_START)
             yaml.value("start-timeout", Quantities.words(Duration.ofSeconds(Math.min(wait, START_MOST))));
         if (scope.find("reconnect").filter(it -> !ShinyServerAdvice.isOn(it)).isPresent())
@@ -199,10 +196,10 @@ final class ShinyServerApps {
         if (!names.isEmpty()) yaml.list("users", names);
         if (!teams.isEmpty()) yaml.list("groups", teams);
         if (users.isPresent() && groups.isPresent())
-            note(groups.get(), "who is named by required_user or is in one of these groups may start the apps");
+            note(groups.get(), "users can start these apps if they match either required_user or required_group");
         if (!names.isEmpty() || !teams.isEmpty()) return;
         yaml.list("groups", List.of(Audience.ADMINISTRATORS));
-        note(users.or(() -> groups).get(), "nobody could be named who may start these apps: only administrators may");
+        note(users.or(() -> groups).get(), "none of the users or groups could be imported, so only administrators can start these apps");
     }
 
     private List<String> fitting(Optional<Directive> said, Function<String, Optional<String>> fit) {
@@ -214,8 +211,7 @@ final class ShinyServerApps {
                             () -> note(
                                     said.get(),
                                     SettingsTree.shown(word)
-                                            + " is left out: a name is 1 to 64 of letters, digits and _ . @ -, first a"
-                                            + " letter or _"));
+                                            + " was not imported: names must have 1 to 64 characters" + " (letters, digits and _ . @ -) and start with a letter or _"));
         return all;
     }
 

@@ -66,22 +66,22 @@ final class ShinyServerText {
 
     /// @param of whose braces these are; empty: the file itself
     private List<Directive> section(Optional<Word> of, int depth) throws Unreadable {
-        if (depth > DEPTH_MOST) throw new Unreadable(line, "nested more than " + DEPTH_MOST + " deep");
+        if (depth > DEPTH_MOST) throw new Unreadable(line, "blocks are nested more than " + DEPTH_MOST + " levels deep");
         List<Directive> all = new ArrayList<>();
         while (true) {
             Optional<Word> first = next();
             if (first.isEmpty() && of.isPresent())
                 throw new Unreadable(
                         of.get().line(),
-                        "the { of " + SettingsTree.shown(of.get().text()) + " is never closed");
+                        "the " + SettingsTree.shown(of.get().text()) + " block has no closing }");
             if (first.isEmpty()) return all;
             Word name = first.get();
             if (name.is("}") && of.isPresent()) return all;
-            if (name.is("}")) throw new Unreadable(name.line(), "this } closes nothing; is one above it too many?");
-            if (name.is("{")) throw new Unreadable(name.line(), "this { follows no word, such as server");
+            if (name.is("}")) throw new Unreadable(name.line(), "unexpected }; check for an extra } on or above this line");
+            if (name.is("{")) throw new Unreadable(name.line(), "unexpected {; a block must start with a name such as server");
             if (name.is(";")) continue;
             if (++directives > DIRECTIVES_MOST)
-                throw new Unreadable(name.line(), "more than " + DIRECTIVES_MOST + " directives");
+                throw new Unreadable(name.line(), "the file has more than " + DIRECTIVES_MOST + " directives");
             all.add(directive(name, depth));
         }
     }
@@ -108,10 +108,10 @@ final class ShinyServerText {
     private Unreadable unended(Word name) {
         return new Unreadable(
                 name.line(),
-                SettingsTree.shown(name.text()) + " isn't ended by a ;"
+                SettingsTree.shown(name.text()) + " is missing its closing semicolon"
                         + (names.contains(name.text())
                                 ? ""
-                                : ", and is no word of Shiny Server's: is it the shiny-server.conf?"));
+                                : " and is not a Shiny Server directive; check that this file is shiny-server.conf"));
     }
 
     private Optional<Word> next() throws Unreadable {
@@ -123,9 +123,9 @@ final class ShinyServerText {
         char first = text.charAt(at);
         Word word = first == '"' || first == '\'' ? quoted(first) : plain(first);
         if (word.text().indexOf(LOST) >= 0)
-            throw new Unreadable(word.line(), "is not text in UTF-8; save the file as UTF-8");
+            throw new Unreadable(word.line(), "this line is not valid UTF-8; save the file as UTF-8");
         if (word.text().chars().anyMatch(Character::isISOControl))
-            throw new Unreadable(word.line(), "there is a control character in " + SettingsTree.shown(word.text()));
+            throw new Unreadable(word.line(), "unexpected control character in " + SettingsTree.shown(word.text()));
         return Optional.of(word);
     }
 
@@ -149,7 +149,7 @@ final class ShinyServerText {
             if (text.charAt(at) == '\n') line++;
             word.append(text.charAt(at));
         }
-        if (at == text.length()) throw new Unreadable(begun, "the quote that opens here is never closed");
+        if (at == text.length()) throw new Unreadable(begun, "a quoted string starts on this line but has no closing quote");
         at++;
         return new Word(word.toString(), true, begun);
     }

@@ -16,19 +16,19 @@ final class SourceReader {
         Optional<String> revision = section.string("revision");
         if (!section.has("source")) {
             for (String key : List.of("revision", "prepare"))
-                if (section.has(key)) section.error(key, "has a meaning with a source only");
+                if (section.has(key)) section.error(key, "can only be used when source is set");
             return Optional.empty();
         }
-        if (section.has("path")) section.error("source", "and path can't both say where the app's files are");
+        if (section.has("path")) section.error("source", "can't be used with path; set only one of the two");
         if (address.isEmpty()) return Optional.empty();
         if (revision.filter(it -> Source.isRevision(address.get(), it)).isEmpty()) {
             String what = Source.isArchive(address.get())
-                    ? "the SHA-256 of the archive, 64 hex digits (sha256sum FILE)"
-                    : "the whole id of a commit, 40 hex digits (git rev-parse HEAD)";
+                    ? "the archive's SHA-256 checksum (64 hex digits, from sha256sum FILE)"
+                    : "a full commit ID (40 hex digits, from git rev-parse HEAD)";
             section.error(
                     section.has("revision") ? "revision" : "source",
-                    (section.has("revision") ? "must be " : "needs a revision: ") + what
-                            + ", so that every machine runs the same");
+                    (section.has("revision") ? "must be " : "requires revision to be set to ") + what
+                            + ", so that every node runs the same code");
             return Optional.empty();
         }
         return Optional.of(new Source(address.get(), revision.get(), prepare));
@@ -39,8 +39,7 @@ final class SourceReader {
                 text.contains("://") ? text : base.resolve(text).normalize().toString();
         if (!Source.isAddress(address))
             throw new InvalidValueException(
-                    "must be the address of a git repository or of an archive such as"
-                            + " https://git.example.org/app.git, without a password, or a path",
+                    "must be a path, or the URL of a Git repository or archive" + " without a password, such as https://git.example.org/app.git",
                     text);
         return address;
     }

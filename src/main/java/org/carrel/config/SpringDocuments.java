@@ -43,8 +43,7 @@ final class SpringDocuments {
             else
                 notes.add(
                         condition.get().where(),
-                        "what stands here for the profile " + SettingsTree.shown(String.join(", ", words(condition)))
-                                + " isn't carried over; --profile NAME takes it in");
+                        "the settings for the profile " + SettingsTree.shown(String.join(", ", words(condition))) + " were not imported; use --profile NAME to include them");
         }
         return all;
     }

@@ -105,7 +105,7 @@ final class SpringSection {
                 name -> notes.add(
                         text.where(),
                         SettingsTree.shown(name)
-                                + " isn't set in this file: the default that stands beside it is taken")));
+                                + " is not set in this file, so the placeholder's default value was used")));
     }
 
     List<String> texts(String key) {
@@ -139,14 +139,14 @@ final class SpringSection {
                 if (value instanceof Text text) named.put(name, filled(text));
                 else
                     notes.add(
-                            value.where(), SettingsTree.shown(name) + " isn't carried over: it holds more than a text");
+                            value.where(), SettingsTree.shown(name) + " was not imported: its value is not a simple string");
             });
         return named;
     }
 
     private Optional<String> finished(String key, SourcePosition at, String text) {
         if (!text.contains("${") && !text.contains("#{")) return Optional.of(text);
-        notes.add(at, key + " holds an expression; write what it comes to into the new file");
+        notes.add(at, key + " was not imported: it contains an expression; enter" + " the final value in the new settings file");
         return Optional.empty();
     }
 

@@ -88,7 +88,7 @@ final class YamlTree {
         } catch (AccessDeniedException closed) {
             findings.error(SourcePosition.of(named), Reader.refused(file));
         } catch (IOException unreadable) {
-            findings.error(SourcePosition.of(named), "can't be read: " + unreadable);
+            findings.error(SourcePosition.of(named), "could not read the file: " + unreadable);
         }
         return Optional.empty();
     }
@@ -108,7 +108,7 @@ final class YamlTree {
     }
 
     private static Optional<Fields> notASection(SettingsTree settingsTree, SettingsReport.Collector findings) {
-        findings.error(settingsTree.where(), "must be lines of \"key: value\", not " + settingsTree.shape());
+        findings.error(settingsTree.where(), "the file must contain \"key: value\" lines, not " + settingsTree.shape());
         return Optional.empty();
     }
 
@@ -130,10 +130,10 @@ final class YamlTree {
                     ? SourcePosition.of(named)
                     : new SourcePosition(named, mark.getLine() + 1, mark.getColumn() + 1);
             String context = broken.getContext() == null ? "" : " (" + broken.getContext() + ")";
-            findings.error(where, "not YAML: " + broken.getProblem() + context + hard(text, mark));
+            findings.error(where, "invalid YAML: " + broken.getProblem() + context + hard(text, mark));
         } catch (YAMLException broken) {
             findings.error(
-                    SourcePosition.of(named), "not YAML: " + SettingsTree.shown(String.valueOf(broken.getMessage())));
+                    SourcePosition.of(named), "invalid YAML: " + SettingsTree.shown(String.valueOf(broken.getMessage())));
         }
         return List.of();
     }
@@ -143,7 +143,7 @@ final class YamlTree {
         int at = broken == null ? -1 : text.lastIndexOf(HARD_BLANK, broken.getIndex());
         if (at < 0) return "";
         long before = text.chars().limit(at).filter(each -> each == '\n').count();
-        return "; line " + (before + 1) + " holds a no-break space: type a blank there";
+        return "; line " + (before + 1) + " contains a non-breaking space, which must be replaced with a normal space";
     }
 
     /// @return at least one; an empty text is nothing
@@ -152,7 +152,7 @@ final class YamlTree {
         while (events.hasNext()) {
             if (!(events.next() instanceof DocumentStartEvent start)) continue;
             if (!lenient && !settingsTrees.isEmpty())
-                throw new Stop(at(start), "a second document begins here; one file holds one");
+                throw new Stop(at(start), "a second YAML document starts here; the file can contain only one");
             anchors.clear();
             Event first = events.next();
             settingsTrees.add(first instanceof DocumentEndEvent ? new Text(at(start), "", false) : part(first, 0));
@@ -162,11 +162,11 @@ final class YamlTree {
 
     private SettingsTree part(Event event, int depth) throws Stop {
         SourcePosition where = at(event);
-        if (++parts > PARTS_MOST) throw new Stop(where, "more than " + PARTS_MOST + " values");
-        if (depth > DEPTH_MOST) throw new Stop(where, "nested more than " + DEPTH_MOST + " deep");
+        if (++parts > PARTS_MOST) throw new Stop(where, "the file has more than " + PARTS_MOST + " values");
+        if (depth > DEPTH_MOST) throw new Stop(where, "values are nested more than " + DEPTH_MOST + " levels deep");
         if (event instanceof AliasEvent alias) {
             SettingsTree meant = anchors.get(alias.getAnchor());
-            if (meant == null) throw new Stop(where, "\"*" + alias.getAnchor() + "\" stands within what it means");
+            if (meant == null) throw new Stop(where, "the YAML alias \"*" + alias.getAnchor() + "\" is undefined or refers to itself");
             return meant;
         }
         SettingsTree settingsTree = switch (event) {
@@ -200,14 +200,14 @@ final class YamlTree {
             SettingsTree key = part(next, depth + 1);
             SettingsTree value = part(events.next(), depth + 1);
             if (!(key instanceof Text text)) {
-                findings.error(keyWhere, "a key must be text, not " + key.shape());
+                findings.error(keyWhere, "a key must be a string, not " + key.shape());
             } else if (text.value().equals("<<") && !text.quoted()) {
                 if (lenient) taken.add(value);
-                else findings.error(keyWhere, "merge keys (\"<<\") aren't supported; write the lines out");
+                else findings.error(keyWhere, "YAML merge keys (\"<<\") are not supported; repeat the settings instead");
             } else if (values.containsKey(text.value())) {
                 findings.error(
                         keyWhere,
-                        "\"" + SettingsTree.shown(text.value()) + "\" stands here a second time; first in line "
+                        "duplicate key \"" + SettingsTree.shown(text.value()) + "\"; it first appears on line "
                                 + places.getOrDefault(text.value(), where).line());
             } else {
                 values.put(text.value(), value);
@@ -225,7 +225,7 @@ final class YamlTree {
         switch (other) {
             case Fields fields -> {
                 parts += fields.values().size();
-                if (parts > PARTS_MOST) throw new Stop(fields.where(), "more than " + PARTS_MOST + " values");
+                if (parts > PARTS_MOST) throw new Stop(fields.where(), "the file has more than " + PARTS_MOST + " values");
                 fields.values().forEach((key, value) -> {
                     if (values.putIfAbsent(key, value) == null)
                         places.put(key, fields.keyWhere().getOrDefault(key, value.where()));
@@ -234,12 +234,12 @@ final class YamlTree {
             case Items several -> {
                 for (SettingsTree one : several.items()) merge(one, values, places);
             }
-            case Text text -> findings.error(text.where(), "\"<<\" must name a section, not " + text.shape());
+            case Text text -> findings.error(text.where(), "\"<<\" must refer to a section, not " + text.shape());
         }
     }
 
     private void refuseTag(String tag, SourcePosition where) {
-        if (tag != null) findings.error(where, "tags (\"" + SettingsTree.shown(tag) + "\") aren't allowed");
+        if (tag != null) findings.error(where, "YAML tags (\"" + SettingsTree.shown(tag) + "\") are not allowed");
     }
 
     private SourcePosition at(Event event) {

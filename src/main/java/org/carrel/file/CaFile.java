@@ -30,7 +30,7 @@ public final class CaFile {
                 for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(file))
                     store.setCertificateEntry("ca" + store.size(), each);
             }
-            if (store.size() == 0) throw new IOException(authorities.get() + " holds no certificate");
+            if (store.size() == 0) throw new IOException(authorities.get() + " does not contain a certificate");
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             trust.init(store);
             SSLContext context = SSLContext.getInstance("TLS");
@@ -39,7 +39,7 @@ public final class CaFile {
         } catch (CertificateException other) {
             throw new IOException(
                     authorities.orElseThrow()
-                            + " holds no certificate; it should begin with -----BEGIN CERTIFICATE-----",
+                            + " does not contain a certificate; the file should start with -----BEGIN CERTIFICATE-----",
                     other);
         } catch (GeneralSecurityException unusable) {
             throw new IOException(

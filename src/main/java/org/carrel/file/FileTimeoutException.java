@@ -8,7 +8,6 @@ public final class FileTimeoutException extends IOException {
     private static final long serialVersionUID = 1;
 
     FileTimeoutException(Path path) {
-        super("the disk or file server that holds " + path.normalize()
-                + " doesn't answer; try again when it does, or tell your administrator");
+        super("the disk or file server for " + path.normalize() + " is not responding; try again later, or contact your administrator");
     }
 }

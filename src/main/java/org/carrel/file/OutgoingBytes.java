@@ -57,7 +57,7 @@ public final class OutgoingBytes implements AutoCloseable {
         } catch (IOException | RuntimeException failed) {
             broken = Optional.of(String.valueOf(failed.getMessage()));
         } catch (InterruptedException givenUp) {
-            broken = Optional.of("it was given up");
+            broken = Optional.of("the transfer was canceled");
         }
     }
 
@@ -75,7 +75,7 @@ public final class OutgoingBytes implements AutoCloseable {
     public synchronized Piece piece(long wanted) throws IOException, InterruptedException {
         askedNanos = System.nanoTime();
         if (wanted == number) return last;
-        if (wanted != number + 1 || last.last()) throw new IOException("piece " + wanted + " is not the next one");
+        if (wanted != number + 1 || last.last()) throw new IOException("chunk " + wanted + " was requested out of order");
         Piece next = next();
         number = wanted;
         last = next;
@@ -93,7 +93,7 @@ public final class OutgoingBytes implements AutoCloseable {
             }
             if (hasEnded) throw new IOException(broken.orElseThrow());
             if (System.nanoTime() < deadline) continue;
-            if (WAIT.multipliedBy(++empty).compareTo(patience) >= 0) throw new IOException("the disk gives nothing");
+            if (WAIT.multipliedBy(++empty).compareTo(patience) >= 0) throw new IOException("the disk is not responding");
             return new Piece(new byte[0], false, "", List.of());
         }
     }
@@ -143,7 +143,7 @@ public final class OutgoingBytes implements AutoCloseable {
                 ready.put(new Piece(Arrays.copyOf(buffer, filled), over, whole, missing));
             } catch (InterruptedException givenUp) {
                 Thread.currentThread().interrupt();
-                throw new IOException("it was given up", givenUp);
+                throw new IOException("the transfer was canceled", givenUp);
             }
             filled = 0;
         }

@@ -30,7 +30,7 @@ public final class WriteFault {
     /// @param what hasn't happened, as the beginning of a sentence
     public static UncheckedIOException unwritten(String what, IOException disk) {
         return new UncheckedIOException(
-                what + " (" + reason(disk) + "); try again when an administrator has made room", disk);
+                what + " (" + reason(disk) + "); try again after an administrator has freed up disk space", disk);
     }
 
     /// Touches nothing that is right already: a read-only disk refuses that too.

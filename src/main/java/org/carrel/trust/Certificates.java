@@ -120,7 +120,7 @@ final class Certificates {
             return new JcaX509CertificateConverter()
                     .getCertificate(builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(key)));
         } catch (GeneralSecurityException | OperatorCreationException broken) {
-            throw new IOException("can't sign a certificate: " + broken.getMessage(), broken);
+            throw new IOException("could not sign a certificate: " + broken.getMessage(), broken);
         }
     }
 

@@ -68,8 +68,7 @@ public final class ClusterKey {
     /// @throws IOException when there is something already: a key is never written over
     public static void make(Path directory, ClusterName cluster, Instant now) throws IOException {
         if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS))
-            throw new IOException(directory + " is there already and is left as it is; to make a new key for a new"
-                    + " cluster move it away first, or use another: --key DIR");
+            throw new IOException(directory + " already exists and was not changed; to create a key for a new cluster, move" + " this directory away first, or choose another directory with --key DIR");
         KeyPair keys = Certificates.newKeys();
         byte[] secret = new byte[SECRET_BYTES];
         new SecureRandom().nextBytes(secret);
@@ -88,7 +87,7 @@ public final class ClusterKey {
     static void makeJoined(
             Path directory, X509Certificate certificate, byte[] secret, boolean whole, List<String> issuers)
             throws IOException {
-        if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) throw new IOException(directory + " is there already");
+        if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) throw new IOException(directory + " already exists");
         put(
                 directory,
                 Map.of(
@@ -117,8 +116,7 @@ public final class ClusterKey {
     /// @throws IOException when anything is missing, damaged or open to others; the message says what to do
     public static ClusterKey open(Path directory) throws IOException {
         if (!Files.isDirectory(directory))
-            throw new IOException("there is no cluster key " + directory
-                    + "; copy the directory from a node of the cluster, or make the first one: carrel init --key "
+            throw new IOException("the cluster key " + directory + " does not exist; copy the directory from another node, or" + " create a key for a new cluster with: carrel init --key "
                     + directory);
         SecretFiles.checkOurs(directory, "-R u=rwX,go=");
         X509Certificate certificate = certificate(directory.resolve("ca.crt"));
@@ -137,7 +135,7 @@ public final class ClusterKey {
         byte[] secret = secret(directory.resolve(SECRET));
         PrivateKey key = key(directory.resolve("ca.key"));
         if (!Pem.matches(key, certificate.getPublicKey()))
-            throw new IOException(again("the files ca.crt and ca.key of " + directory + " don't belong together"));
+            throw new IOException(again("ca.crt and ca.key in " + directory + " do not match"));
         return new ClusterKey(cluster, certificate, Optional.of(key), Optional.of(secret), Optional.empty(), List.of());
     }
 
@@ -160,7 +158,7 @@ public final class ClusterKey {
                 .toList();
         for (String line : lines)
             if (!line.matches("[!-~]{1,253}:\\d{1,5}"))
-                throw new IOException(file + " is damaged; each of its lines is the host:port of a door");
+                throw new IOException(file + " is damaged; each line must be a node's peer address (host:port)");
         return lines;
     }
 
@@ -202,7 +200,7 @@ public final class ClusterKey {
     /// @throws IllegalStateException where this machine was given nothing for it
     public byte[] derive(String purpose) {
         return derived(purpose)
-                .orElseThrow(() -> new IllegalStateException("this node was given no key for " + purpose));
+                .orElseThrow(() -> new IllegalStateException("this node has no key for " + purpose));
     }
 
     private static byte[] derive(byte[] secret, String purpose) {
@@ -221,12 +219,12 @@ public final class ClusterKey {
 
     /// @throws IllegalStateException when it can't sign: see `canSign`
     PrivateKey key() {
-        return key.orElseThrow(() -> new IllegalStateException("this node can't sign"));
+        return key.orElseThrow(() -> new IllegalStateException("this node does not have the cluster's private key and can't sign"));
     }
 
     /// for a node that joins; as secret as the files
     byte[] secret() {
-        return secret.orElseThrow(() -> new IllegalStateException("this node wasn't given the secret"))
+        return secret.orElseThrow(() -> new IllegalStateException("this node does not have the cluster secret"))
                 .clone();
     }
 
@@ -258,7 +256,7 @@ public final class ClusterKey {
         try {
             byte[] secret =
                     Base64.getDecoder().decode(new String(SecretFiles.read(file), StandardCharsets.US_ASCII).strip());
-            if (secret.length != SECRET_BYTES) throw new IllegalArgumentException("its length is " + secret.length);
+            if (secret.length != SECRET_BYTES) throw new IllegalArgumentException("unexpected length: " + secret.length);
             return secret;
         } catch (IllegalArgumentException damaged) {
             throw new IOException(again(file + " is damaged (" + damaged.getMessage() + ")"), damaged);
@@ -271,11 +269,11 @@ public final class ClusterKey {
         String subject = certificate.getSubjectX500Principal().getName();
         try {
             if (certificate.getBasicConstraints() < 0 || !subject.startsWith("CN="))
-                throw new IllegalArgumentException("its subject is " + subject);
+                throw new IllegalArgumentException("unexpected subject: " + subject);
             return new ClusterName(subject.substring("CN=".length()));
         } catch (IllegalArgumentException other) {
             throw new IOException(
-                    again(file + " is not the certificate of a cluster (" + other.getMessage() + ")"), other);
+                    again(file + " is not a cluster certificate (" + other.getMessage() + ")"), other);
         }
     }
 
@@ -283,6 +281,6 @@ public final class ClusterKey {
         return what
                 + (what.contains("chmod") || what.contains("chown")
                         ? ""
-                        : "; copy the whole key directory anew" + " from a node that runs, nothing else is lost");
+                        : "; copy the whole key directory again from a running node (no data will be lost)");
     }
 }

@@ -9,7 +9,7 @@ public record ClusterName(String value) {
     private static final Pattern SHAPE = Pattern.compile("[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?");
 
     public ClusterName {
-        Require.matching(SHAPE, value, "the name of a cluster");
+        Require.matching(SHAPE, value, "a cluster name");
     }
 
     @Override

@@ -35,7 +35,7 @@ record Credentials(PrivateKey key, X509Certificate certificate, Optional<Peer> s
             byte[] pem = SecretFiles.read(file);
             Credentials found = new Credentials(Pem.key(pem, file), Pem.certificate(pem, file));
             Optional<String> unfit = found.unfit(cluster.certificate(), node);
-            unfit.ifPresent(why -> log.info("node certificate not kept why=\"{}\"", why));
+            unfit.ifPresent(why -> log.info("stored node certificate discarded why=\"{}\"", why));
             return unfit.isPresent() ? Optional.empty() : Optional.of(found);
         } catch (IOException damaged) {
             // nothing hangs on it where it can be made anew from the cluster's key
@@ -51,7 +51,7 @@ record Credentials(PrivateKey key, X509Certificate certificate, Optional<Peer> s
                 new Credentials(keys.getPrivate(), Certificates.ofNode(cluster, node, roles, keys.getPublic(), now));
         fresh.keep(directory);
         log.info(
-                "node certificate made node_id={} roles={} until={}",
+                "node certificate created node_id={} roles={} until={}",
                 node,
                 roles.stream().map(Role::word).sorted().toList(),
                 fresh.certificate.getNotAfter().toInstant());
@@ -91,10 +91,10 @@ record Credentials(PrivateKey key, X509Certificate certificate, Optional<Peer> s
         try {
             certificate.verify(cluster.getPublicKey());
         } catch (GeneralSecurityException foreign) {
-            return Optional.of("it is of another cluster key");
+            return Optional.of("the certificate was signed with a different cluster key");
         }
-        if (self.isEmpty() || !self.get().node().equals(node)) return Optional.of("it is of another node");
-        if (self.get().roles().isEmpty()) return Optional.of("it has no role");
-        return Pem.matches(key, certificate.getPublicKey()) ? Optional.empty() : Optional.of("its key is another");
+        if (self.isEmpty() || !self.get().node().equals(node)) return Optional.of("the certificate belongs to a different node");
+        if (self.get().roles().isEmpty()) return Optional.of("the certificate has no role");
+        return Pem.matches(key, certificate.getPublicKey()) ? Optional.empty() : Optional.of("the certificate does not match the private key");
     }
 }

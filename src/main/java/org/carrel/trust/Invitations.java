@@ -66,9 +66,9 @@ public final class Invitations {
     /// @param doors where it is to be shown
     /// @return empty when too many are alive
     public synchronized Optional<JoinToken> make(Duration life, Set<Role> roles, List<String> doors) {
-        if (roles.isEmpty()) throw new IllegalArgumentException("a node needs a role");
+        if (roles.isEmpty()) throw new IllegalArgumentException("a node must have at least one role");
         if (life.compareTo(LIFE_LEAST) < 0 || life.compareTo(LIFE_MOST) > 0)
-            throw new IllegalArgumentException("a token holds from 1 minute to 24 hours");
+            throw new IllegalArgumentException("a join token's lifetime must be from 1 minute to 24 hours");
         Instant now = time.instant();
         forget(now);
         long alive = given.values().stream()

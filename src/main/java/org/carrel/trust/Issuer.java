@@ -62,9 +62,9 @@ public final class Issuer {
             throws IOException {
         PublicKey newcomer = SigningRequest.read(request);
         if (node.equals(self) || isAlive.test(node))
-            throw new IllegalArgumentException("that is the id of a node of this cluster");
+            throw new IllegalArgumentException("a node with this ID is already in the cluster");
         if (shutOut.isOut(node))
-            throw new IllegalArgumentException("that machine was shut out; first: carrel forget " + node + " --undo");
+            throw new IllegalArgumentException("this node has been revoked; to allow it to join again, run: carrel forget " + node + " --undo");
         Invitations.Answer answer = invitations.redeem(id, secret);
         if (answer != Invitations.Answer.GOOD) return new Admitted.Refused(answer);
         Peer invited = new Peer(node, invitations.roles(id));
@@ -81,9 +81,9 @@ public final class Issuer {
     /// @return DER
     /// @throws IllegalArgumentException when the request makes no sense or wants too much
     public byte[] renew(Peer peer, Set<Role> roles, byte[] request) throws IOException {
-        if (shutOut.isOut(peer.node())) throw new IllegalArgumentException("that node was shut out");
+        if (shutOut.isOut(peer.node())) throw new IllegalArgumentException("this node has been revoked");
         if (roles.isEmpty() || !peer.invitedFor().containsAll(roles))
-            throw new IllegalArgumentException("that node wasn't invited for these roles");
+            throw new IllegalArgumentException("this node was not invited with these roles");
         Peer next = new Peer(peer.node(), roles, peer.invitedFor());
         return der(Certificates.ofInvited(key, next, SigningRequest.read(request), time.instant()));
     }

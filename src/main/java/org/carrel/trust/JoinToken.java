@@ -22,11 +22,11 @@ public record JoinToken(String fingerprint, String id, String secret, Instant ex
     private static final int DOORS_MOST = 8;
 
     public JoinToken {
-        require(fingerprint.matches("[0-9a-f]{64}"), "no fingerprint");
-        require(id.matches("[0-9a-f]{8}") && secret.matches("[0-9a-f]{32}"), "no invitation");
+        require(fingerprint.matches("[0-9a-f]{64}"), "invalid fingerprint");
+        require(id.matches("[0-9a-f]{8}") && secret.matches("[0-9a-f]{32}"), "invalid invitation ID or secret");
         doors = List.copyOf(doors);
-        require(!doors.isEmpty() && doors.size() <= DOORS_MOST, "a token names 1 to " + DOORS_MOST + " doors");
-        for (String door : doors) require(door.matches("[!-~]{1,253}:\\d{1,5}"), "no door");
+        require(!doors.isEmpty() && doors.size() <= DOORS_MOST, "a join token must contain 1 to " + DOORS_MOST + " peer addresses");
+        for (String door : doors) require(door.matches("[!-~]{1,253}:\\d{1,5}"), "invalid peer address");
     }
 
     public String text() {
@@ -47,12 +47,12 @@ public record JoinToken(String fingerprint, String id, String secret, Instant ex
         String word = text.strip();
         if (!word.startsWith(BEGIN) || word.length() > TEXT_MOST)
             throw new IllegalArgumentException(
-                    "that is no token: it begins with " + BEGIN + " and is printed by `carrel invite`");
+                    "invalid join token; a join token starts with " + BEGIN + " and is printed by `carrel invite`");
         try {
             String[] words = new String(
                             Base64.getUrlDecoder().decode(word.substring(BEGIN.length())), StandardCharsets.US_ASCII)
                     .split(" ");
-            require(words.length > 5 && words[0].equals(VERSION), "another version");
+            require(words.length > 5 && words[0].equals(VERSION), "unsupported token version");
             return new JoinToken(
                     words[1],
                     words[2],
@@ -60,7 +60,7 @@ public record JoinToken(String fingerprint, String id, String secret, Instant ex
                     Instant.ofEpochSecond(Long.parseLong(words[4])),
                     List.of(words).subList(5, words.length));
         } catch (RuntimeException damaged) {
-            throw new IllegalArgumentException("that token is damaged or cut off; copy the whole line again", damaged);
+            throw new IllegalArgumentException("the join token is damaged or incomplete; copy the whole line again", damaged);
         }
     }
 

@@ -82,13 +82,13 @@ public final class Newcomer {
             authority = Pem.certificate(cluster);
             mine = new Credentials(keys.getPrivate(), Pem.certificate(certificate));
         } catch (IllegalArgumentException nonsense) {
-            throw new IOException("what came is no certificate", nonsense);
+            throw new IOException("the cluster's response does not contain a valid certificate", nonsense);
         }
         if (!ClusterKey.fingerprintOf(authority).equals(token.fingerprint()))
-            throw new IOException("what came is of another cluster than the token");
+            throw new IOException("the response is from a cluster that does not match the join token");
         Optional<String> unfit = mine.unfit(authority, identity.id());
-        if (unfit.isPresent()) throw new IOException("the certificate that came is of no use: " + unfit.get());
-        if (secret.length != ClusterKey.SECRET_BYTES) throw new IOException("what came lacks the cluster's secret");
+        if (unfit.isPresent()) throw new IOException("received an unusable certificate: " + unfit.get());
+        if (secret.length != ClusterKey.SECRET_BYTES) throw new IOException("the response does not contain the cluster secret");
         mine.keep(nodeDirectory);
         boolean whole = mine.invitedFor().contains(Role.GATEWAY);
         ClusterKey.makeJoined(keyDirectory, authority, secret, whole, issuers);
@@ -99,7 +99,7 @@ public final class Newcomer {
     private final class ByFingerprint extends X509ExtendedTrustManager {
         private void check(X509Certificate[] chain, String how) throws CertificateException {
             if (chain.length != 2 || !ClusterKey.fingerprintOf(chain[1]).equals(token.fingerprint()))
-                throw new CertificateException("whoever answers there isn't of the token's cluster");
+                throw new CertificateException("the server does not belong to the cluster that issued the join token");
             new PeerCheck(chain[1], Role.ALL, _ -> false, time, new PeerRefusals())
                     .checkServerTrusted(new X509Certificate[] {chain[0]}, how);
         }
@@ -122,18 +122,18 @@ public final class Newcomer {
 
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String how) throws CertificateException {
-            throw new CertificateException("nobody calls a newcomer");
+            throw new CertificateException("a joining node does not accept incoming connections");
         }
 
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String how, Socket socket) throws CertificateException {
-            throw new CertificateException("nobody calls a newcomer");
+            throw new CertificateException("a joining node does not accept incoming connections");
         }
 
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String how, SSLEngine engine)
                 throws CertificateException {
-            throw new CertificateException("nobody calls a newcomer");
+            throw new CertificateException("a joining node does not accept incoming connections");
         }
 
         @Override

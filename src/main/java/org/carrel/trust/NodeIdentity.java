@@ -38,7 +38,7 @@ public record NodeIdentity(NodeId id, Optional<NodeId> copiedFrom) {
         if (!Files.exists(file)) {
             NodeIdentity fresh = new NodeIdentity(newId(), Optional.empty());
             write(file, fresh.id, here);
-            log.info("node identity made node_id={}", fresh.id);
+            log.info("node identity created node_id={}", fresh.id);
             return fresh;
         }
         Known known = read(file);
@@ -51,8 +51,7 @@ public record NodeIdentity(NodeId id, Optional<NodeId> copiedFrom) {
         NodeIdentity own = new NodeIdentity(newId(), Optional.of(known.id));
         write(file, own.id, here);
         log.warn(
-                "this disk or card was copied from another machine: this node gets an identity of its own"
-                        + " node_id={} copied_from={}",
+                "new node identity created, because this disk was cloned" + " from another machine node_id={} copied_from={}",
                 own.id,
                 known.id);
         return own;
@@ -81,8 +80,7 @@ public record NodeIdentity(NodeId id, Optional<NodeId> copiedFrom) {
 
     private static IOException damaged(Path file) {
         return new IOException(
-                file + " is damaged; delete it, and this node gets a new identity: its sessions stay, the"
-                        + " other nodes take it for a new one (carrel forget takes the old one off their lists)");
+                file + " is damaged; delete it to give this node a new identity. The node keeps its sessions, but" + " other nodes will see it as a new node; remove the old entry with carrel forget");
     }
 
     private static void write(Path file, NodeId id, MachineFingerprint machine) throws IOException {

@@ -15,16 +15,16 @@ public final class PeerRefusals {
     /// Why a certificate isn't taken.
     public enum Cause {
         /// it showed no certificate
-        NONE("it showed no certificate"),
+        NONE("the peer presented no certificate"),
         /// signed by another key
-        FOREIGN("its certificate is of another cluster; copy this cluster's key directory to it if it belongs here"),
-        EXPIRED("its certificate has expired; look at its clock and at its log, a node renews by itself"),
+        FOREIGN("the peer's certificate is from a different cluster; if the peer should" + " be in this cluster, copy this cluster's key directory to it"),
+        EXPIRED("the peer's certificate has expired; nodes renew" + " certificates automatically, so check the peer's clock and log"),
         /// begins in the future
-        EARLY("its certificate isn't valid yet: the clock is wrong here or there"),
+        EARLY("the peer's certificate is not valid yet; check the clocks of both nodes"),
         /// signed by this cluster and still no node's certificate
-        SHAPE("its certificate is no certificate of a node"),
-        ROLE("its certificate doesn't give it the role this needs"),
-        SHUT_OUT("it was shut out of the cluster; to let it in again: carrel forget NODE --undo");
+        SHAPE("the peer's certificate is not a node certificate"),
+        ROLE("the peer's certificate does not have the required role"),
+        SHUT_OUT("the peer has been revoked; to allow it to rejoin" + " the cluster, run: carrel forget NODE --undo");
 
         private final String sentence;
 
@@ -59,7 +59,7 @@ public final class PeerRefusals {
         long times = count.incrementAndGet();
         if (isPowerOfTen(times))
             log.warn(
-                    "peer refused cause={} times={} peer=\"{}\" why=\"{}\"",
+                    "peer connection refused cause={} times={} peer=\"{}\" why=\"{}\"",
                     cause.word(),
                     times,
                     shown(who),

@@ -44,7 +44,7 @@ final class Pem {
         try {
             return KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(part(pem, KEY, file)));
         } catch (GeneralSecurityException | RuntimeException damaged) {
-            throw new IOException(file + " holds a private key that can't be read: it is damaged", damaged);
+            throw new IOException(file + " contains a damaged private key", damaged);
         }
     }
 
@@ -54,7 +54,7 @@ final class Pem {
             return (X509Certificate)
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
         } catch (GeneralSecurityException | RuntimeException damaged) {
-            throw new IllegalArgumentException("no certificate", damaged);
+            throw new IllegalArgumentException("invalid certificate", damaged);
         }
     }
 
@@ -63,7 +63,7 @@ final class Pem {
             return (X509Certificate) CertificateFactory.getInstance("X.509")
                     .generateCertificate(new ByteArrayInputStream(part(pem, CERTIFICATE, file)));
         } catch (GeneralSecurityException | RuntimeException damaged) {
-            throw new IOException(file + " holds a certificate that can't be read: it is damaged", damaged);
+            throw new IOException(file + " contains a damaged certificate", damaged);
         }
     }
 
@@ -101,8 +101,8 @@ final class Pem {
             for (PemObject found = reader.readPemObject(); found != null; found = reader.readPemObject())
                 if (found.getType().equals(type)) return found.getContent();
         } catch (IOException | RuntimeException cutOff) {
-            throw new IOException(file + " is damaged or cut off (" + cutOff.getMessage() + ")", cutOff);
+            throw new IOException(file + " is damaged or incomplete (" + cutOff.getMessage() + ")", cutOff);
         }
-        throw new IOException(file + " holds no " + type + " in PEM: it is damaged or another file");
+        throw new IOException(file + " contains no " + type + " block in PEM format; the file is damaged or is the wrong file");
     }
 }

@@ -46,7 +46,7 @@ public record Reader(int uid, int gid) {
         } catch (IOException unknown) {
             // said without the command, then
         }
-        return "may not be read by the user Carrel runs as";
+        return "is not readable by the user that Carrel runs as";
     }
 
     /// @param file also a directory
@@ -62,8 +62,8 @@ public record Reader(int uid, int gid) {
     private String sentence(Step step) {
         String path = word(step.path());
         if (step.test().equals("-x"))
-            return "can't be reached by user " + uid + ", as whom Carrel runs: chmod o+x " + path;
-        return "may not be read by user " + uid + ", as whom Carrel runs: chgrp " + gid + " " + path + " && chmod g+r"
+            return "is not accessible to Carrel, which runs as user " + uid + "; run: chmod o+x " + path;
+        return "is not readable by Carrel, which runs as user " + uid + "; run: chgrp " + gid + " " + path + " && chmod g+r"
                 + (Files.isDirectory(step.path()) ? "x " : " ") + path;
     }
 

@@ -28,10 +28,10 @@ final class SecretFiles {
 
     /// @throws IOException when it is missing, too long, or not secret; the message says what to do
     static byte[] read(Path file) throws IOException {
-        if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) throw new IOException("there is no " + file);
+        if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) throw new IOException("file not found: " + file);
         checkOurs(file, "600");
         if (Files.size(file) > MOST_BYTES)
-            throw new IOException(file + " has " + Files.size(file) + " bytes, which is no file of ours");
+            throw new IOException(file + " is too large for a key file (" + Files.size(file) + " bytes)");
         return Files.readAllBytes(file);
     }
 
@@ -42,14 +42,10 @@ final class SecretFiles {
         int me = (int) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
         int owner = (int) Files.getAttribute(path, "unix:uid");
         if (owner != me)
-            throw new IOException(path + " belongs to " + found.owner().getName() + ", not to "
-                    + System.getProperty("user.name") + ", as whom Carrel runs: chown -R "
-                    + System.getProperty("user.name") + " " + path);
+            throw new IOException(path + " is owned by " + found.owner().getName() + ", but Carrel runs as " + System.getProperty("user.name") + "; run: chown -R " + System.getProperty("user.name") + " " + path);
         boolean alone =
                 found.permissions().stream().allMatch(right -> right.name().startsWith("OWNER_"));
         if (!alone)
-            throw new IOException(path + " may be read or written by others ("
-                    + PosixFilePermissions.toString(found.permissions()) + "): chmod " + mode + " " + path
-                    + ", and if somebody may have seen it, make a new key with `carrel init` for all nodes");
+            throw new IOException(path + " is accessible to other users (" + PosixFilePermissions.toString(found.permissions()) + "); run: chmod " + mode + " " + path + ". If the key may have been exposed, create a new key for all nodes with `carrel init`");
     }
 }

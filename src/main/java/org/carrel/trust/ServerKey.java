@@ -62,7 +62,7 @@ public record ServerKey(PrivateKey key, List<X509Certificate> chain) {
         PublicKey proved = chain.getFirst().getPublicKey();
         PrivateKey secret = secret(key, proved.getAlgorithm());
         if (!Pem.matches(secret, proved))
-            throw new UnusableException(key, "is not the key of the certificate in " + certificate);
+            throw new UnusableException(key, "does not match the certificate in " + certificate);
         return new ServerKey(secret, chain);
     }
 
@@ -80,9 +80,9 @@ public record ServerKey(PrivateKey key, List<X509Certificate> chain) {
                     .toList();
             if (!chain.isEmpty()) return chain;
         } catch (CertificateException | IOException broken) {
-            throw new UnusableException(file, "holds no certificate that can be read: " + broken.getMessage());
+            throw new UnusableException(file, "does not contain a valid certificate: " + broken.getMessage());
         }
-        throw new UnusableException(file, "holds no certificate; it should begin with -----BEGIN CERTIFICATE-----");
+        throw new UnusableException(file, "does not contain a certificate; the file should start with -----BEGIN CERTIFICATE-----");
     }
 
     private static PrivateKey secret(Path file, String algorithm) throws UnusableException {
@@ -93,17 +93,16 @@ public record ServerKey(PrivateKey key, List<X509Certificate> chain) {
             byte[] der = Base64.getMimeDecoder().decode(found.group(1));
             return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(der));
         } catch (GeneralSecurityException | IllegalArgumentException broken) {
-            throw new UnusableException(file, "holds no " + algorithm + " key, which its certificate is for");
+            throw new UnusableException(file, "does not contain the " + algorithm + " key that the certificate requires");
         }
     }
 
     private static String otherKey(String text, Path file) {
         if (text.contains("BEGIN ENCRYPTED PRIVATE KEY"))
-            return "is locked with a password; take it off with: openssl pkcs8 -in " + file + " -out NEW";
+            return "is protected by a password; remove the password with: openssl pkcs8 -in " + file + " -out NEW";
         if (text.contains("BEGIN RSA PRIVATE KEY") || text.contains("BEGIN EC PRIVATE KEY"))
-            return "is in an older form; turn it into PKCS #8 with: openssl pkcs8 -topk8 -nocrypt -in " + file
-                    + " -out NEW";
-        return "holds no private key; it should begin with -----BEGIN PRIVATE KEY-----";
+            return "uses an older key format; convert the key to PKCS" + " #8 with: openssl pkcs8 -topk8 -nocrypt -in " + file + " -out NEW";
+        return "does not contain a private key; the file should start with -----BEGIN PRIVATE KEY-----";
     }
 
     private static byte[] bytes(Path file) throws UnusableException {
@@ -113,7 +112,7 @@ public record ServerKey(PrivateKey key, List<X509Certificate> chain) {
         } catch (UnusableException told) {
             throw told;
         } catch (NoSuchFileException none) {
-            throw new UnusableException(file, "is not there");
+            throw new UnusableException(file, "does not exist");
         } catch (AccessDeniedException denied) {
             throw new UnusableException(file, Reader.refused(file));
         } catch (IOException broken) {

@@ -52,8 +52,8 @@ public final class ShutOutList {
     public record Word(NodeId node, String name, long at, boolean out, String signature) {
         public Word {
             if (!name.matches("[a-z0-9-]{1," + NAME_MOST + "}"))
-                throw new IllegalArgumentException("no name of a node");
-            if (!signature.matches("[A-Za-z0-9+/=]{1,200}")) throw new IllegalArgumentException("no signature");
+                throw new IllegalArgumentException("invalid node name");
+            if (!signature.matches("[A-Za-z0-9+/=]{1,200}")) throw new IllegalArgumentException("invalid signature");
         }
 
         public Instant since() {
@@ -90,7 +90,7 @@ public final class ShutOutList {
                 .toList()) {
             Word word = list.parsed(line);
             if (list.isSigned(word)) read.put(word.node(), word);
-            else log.warn("who was shut out of another cluster is not shut out of this node_id={}", word.node());
+            else log.warn("node revocation from a different cluster ignored node_id={}", word.node());
         }
         list.words = Map.copyOf(read);
         return list;
@@ -99,11 +99,11 @@ public final class ShutOutList {
     private Word parsed(String line) throws IOException {
         String[] parts = line.split(" ", -1);
         try {
-            if (parts.length != 5 || !parts[2].matches("out|in")) throw new IllegalArgumentException("five words");
+            if (parts.length != 5 || !parts[2].matches("out|in")) throw new IllegalArgumentException("expected five fields");
             return new Word(new NodeId(parts[0]), parts[4], Long.parseLong(parts[1]), parts[2].equals("out"), parts[3]);
         } catch (IllegalArgumentException damaged) {
             throw new IOException(
-                    file + " is damaged; delete it, and this node hears from the others who is shut out", damaged);
+                    file + " is damaged; delete it, and this node will fetch the list of revoked nodes from its peers", damaged);
         }
     }
 
@@ -150,7 +150,7 @@ public final class ShutOutList {
         synchronized (saying) {
             Word before = words.get(node);
             Word word = signed(node, name, Math.max(time.millis(), before == null ? 0 : before.at() + 1), out);
-            if (!take(List.of(word))) throw new IllegalStateException("more than " + MOST + " nodes are shut out");
+            if (!take(List.of(word))) throw new IllegalStateException("the list of revoked nodes can have at most " + MOST + " entries");
             return word;
         }
     }
@@ -162,7 +162,7 @@ public final class ShutOutList {
             signing.update(text(node, name, at, out));
             return new Word(node, name, at, out, Base64.getEncoder().encodeToString(signing.sign()));
         } catch (GeneralSecurityException broken) {
-            throw new IOException("can't sign who is shut out: " + broken.getMessage(), broken);
+            throw new IOException("could not sign the node revocation: " + broken.getMessage(), broken);
         }
     }
 
@@ -171,11 +171,11 @@ public final class ShutOutList {
     /// @throws IOException              when it can't be written down; it holds all the same until the end
     public void learn(Collection<Word> told) throws IOException {
         List<Word> news = told.stream().filter(this::isNews).toList();
-        if (told.size() > MOST) throw new IllegalArgumentException("more than " + MOST + " words");
+        if (told.size() > MOST) throw new IllegalArgumentException("received more than " + MOST + " node revocations");
         for (Word word : news)
             if (!isSigned(word))
-                throw new IllegalArgumentException("a word about " + word.node() + " isn't of the cluster's key");
-        if (!take(news)) log.error("too many nodes are shut out, some are not most={}", MOST);
+                throw new IllegalArgumentException("the revocation entry for " + word.node() + " is not signed with the cluster key");
+        if (!take(news)) log.error("could not apply all node revocations, because the list is full most={}", MOST);
     }
 
     private boolean isNews(Word word) {
@@ -198,8 +198,8 @@ public final class ShutOutList {
                 next.put(word.node(), word);
                 log.warn(
                         word.out()
-                                ? "a node is shut out node_id={} node={}"
-                                : "a node is let in again node_id={} node={}",
+                                ? "node revoked node_id={} node={}"
+                                : "node revocation lifted node_id={} node={}",
                         word.node(),
                         word.name());
             }

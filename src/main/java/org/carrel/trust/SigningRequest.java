@@ -30,24 +30,24 @@ final class SigningRequest {
                     .build(new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate()))
                     .getEncoded();
         } catch (OperatorCreationException broken) {
-            throw new IOException("can't ask for a certificate: " + broken.getMessage(), broken);
+            throw new IOException("could not create a certificate signing request: " + broken.getMessage(), broken);
         }
     }
 
     /// @throws IllegalArgumentException when it is no request, of no P-256 key, or not signed by it
     static PublicKey read(byte[] der) {
-        if (der.length > BYTES_MOST) throw new IllegalArgumentException("a signing request is shorter");
+        if (der.length > BYTES_MOST) throw new IllegalArgumentException("the certificate signing request is too large");
         try {
             JcaPKCS10CertificationRequest request = new JcaPKCS10CertificationRequest(der);
             PublicKey key = request.getPublicKey();
             if (!(key instanceof ECPublicKey curve)
                     || curve.getParams().getCurve().getField().getFieldSize() != FIELD_BITS)
-                throw new IllegalArgumentException("the key of a node is one of P-256");
+                throw new IllegalArgumentException("a node's key must be a P-256 key");
             if (!request.isSignatureValid(new JcaContentVerifierProviderBuilder().build(key)))
-                throw new IllegalArgumentException("the signing request isn't signed by its key");
+                throw new IllegalArgumentException("the certificate signing request has an invalid signature");
             return key;
         } catch (IOException | GeneralSecurityException | OperatorCreationException | PKCSException senseless) {
-            throw new IllegalArgumentException("no signing request", senseless);
+            throw new IllegalArgumentException("invalid certificate signing request", senseless);
         }
     }
 }

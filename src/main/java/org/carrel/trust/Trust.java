@@ -40,7 +40,7 @@ public final class Trust implements AutoCloseable {
     private volatile Credentials credentials;
     private final Optional<Issuer> issuer;
     private volatile Renewal renewal = (_, _) -> {
-        throw new IOException("nobody to ask yet");
+        throw new IOException("no node is available yet to renew the certificate");
     };
     private boolean renewalFails;
 
@@ -69,15 +69,9 @@ public final class Trust implements AutoCloseable {
                     : Credentials.make(directory, key, identity.id(), this.roles, now);
         else {
             this.credentials = kept.filter(it -> !it.isOver(now))
-                    .orElseThrow(() -> new IOException("this node joined its cluster by a token and has no certificate"
-                            + " that holds (for 90 days without a node to renew it, or copied from another machine);"
-                            + " move the key directory away, and join anew: carrel invite on a node that has the"
-                            + " cluster's key, then carrel join here"));
+                    .orElseThrow(() -> new IOException("this node joined with a token, but its certificate is no longer valid:" + " either it could not be renewed for 90 days, or it was copied from another" + " machine. To join again, move the key directory away, run carrel invite on a" + " node that has the cluster key, then run carrel join on this node"));
             if (!credentials.invitedFor().containsAll(this.roles))
-                throw new IOException("this node was invited as " + words(credentials.invitedFor())
-                        + " and can't become " + words(this.roles) + ": carrel up --roles "
-                        + words(credentials.invitedFor()) + " (node.roles), or move the key directory away and join"
-                        + " anew, after carrel invite --roles " + words(this.roles));
+                throw new IOException("this node was invited as " + words(credentials.invitedFor()) + " and can't run as " + words(this.roles) + ". Start it with carrel up --roles " + words(credentials.invitedFor()) + " (or set node.roles), or move the key directory away and" + " join again with a token from carrel invite --roles " + words(this.roles));
         }
         this.issuer = key.canSign()
                 ? Optional.of(new Issuer(
@@ -99,7 +93,7 @@ public final class Trust implements AutoCloseable {
     public static Trust open(
             ClusterKey key, NodeIdentity identity, Path nodeDirectory, Set<Role> roles, InstantSource time)
             throws IOException {
-        if (roles.isEmpty()) throw new IllegalArgumentException("a node needs a role");
+        if (roles.isEmpty()) throw new IllegalArgumentException("a node must have at least one role");
         Trust trust = new Trust(key, identity, nodeDirectory, roles, time);
         trust.renewer.start();
         return trust;
@@ -187,12 +181,12 @@ public final class Trust implements AutoCloseable {
         } catch (IOException | RuntimeException failed) {
             if (!renewalFails)
                 log.error(
-                        "node certificate not renewed until={} cause=\"{}\" next=\"{}\"",
+                        "could not renew node certificate until={} cause=\"{}\" next=\"{}\"",
                         validUntil(),
                         failed.toString(),
                         key.canSign()
-                                ? "make room or give " + directory + " to its user"
-                                : "start a node that has the cluster's key");
+                                ? "free up disk space, or make sure that " + directory + " is owned by the user that Carrel runs as"
+                                : "start a node that has the cluster key");
             renewalFails = true;
         }
     }
@@ -205,7 +199,7 @@ public final class Trust implements AutoCloseable {
         Optional<String> unfit = fresh.unfit(key.certificate(), identity.id());
         if (unfit.isPresent() || isDue(fresh, now))
             throw new IOException(
-                    "the certificate that came is of no use: " + unfit.orElse("it is old already or has other roles"));
+                    "received an unusable certificate: " + unfit.orElse("the certificate is already due for renewal or has different roles"));
         fresh.keep(directory);
         log.info(
                 "node certificate renewed by another node roles={} until={}",

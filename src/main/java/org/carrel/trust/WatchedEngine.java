@@ -40,7 +40,7 @@ final class WatchedEngine extends SSLEngine {
                 if (shown instanceof X509Certificate certificate
                         && Peer.of(certificate)
                                 .filter(peer -> shutOut.isOut(peer.node()))
-                                .isPresent()) throw new SSLException("the node at the other end has been shut out");
+                                .isPresent()) throw new SSLException("the peer node has been revoked");
         } catch (SSLPeerUnverifiedException nobodyYet) {
             // the handshake isn't over
         }
@@ -50,7 +50,7 @@ final class WatchedEngine extends SSLEngine {
     @Override
     public SSLEngineResult wrap(ByteBuffer[] sources, int offset, int length, ByteBuffer to) throws SSLException {
         look();
-        if (isStale.getAsBoolean()) throw new SSLException("nothing has been heard of the other end for long");
+        if (isStale.getAsBoolean()) throw new SSLException("the peer has not responded for too long");
         return engine.wrap(sources, offset, length, to);
     }
 

@@ -46,12 +46,12 @@ public record PasswordHash(String text) {
             int passes = Integer.parseInt(argon.group(2));
             int lanes = Integer.parseInt(argon.group(3));
             if (lanes < 1 || lanes > MAX_LANES || passes < 1 || passes > MAX_PASSES)
-                throw new IllegalArgumentException("argon2id needs 1 to 10 passes (t) and 1 to 8 lanes (p)");
+                throw new IllegalArgumentException("an argon2id hash must have 1 to 10 passes (t) and 1 to 8 lanes (p)");
             if (memory < 8 * lanes || memory > MAX_MEMORY_KIB)
-                throw new IllegalArgumentException("argon2id needs from 8 KiB for each lane to 256 MiB (m=262144)");
+                throw new IllegalArgumentException("an argon2id hash must use at least 8 KiB of memory per lane and at most 256 MiB (m=262144)");
         } else if (bcrypt.matches()) {
             int cost = Integer.parseInt(bcrypt.group(1));
-            if (cost < 4 || cost > MAX_COST) throw new IllegalArgumentException("bcrypt needs a cost from 4 to 14");
+            if (cost < 4 || cost > MAX_COST) throw new IllegalArgumentException("a bcrypt hash must have a cost from 4 to 14");
         } else {
             throw new IllegalArgumentException("the password must be hashed: $argon2id$v=19$… or $2y$…");
         }
@@ -61,12 +61,12 @@ public record PasswordHash(String text) {
     /// @return a sentence with the next step; empty when it may be taken
     public static Optional<String> objection(String password, UserId user) {
         if (password.length() < LEAST)
-            return Optional.of("The password is too short: take " + LEAST + " characters or more.");
+            return Optional.of("The password is too short. Use at least " + LEAST + " characters.");
         if (password.length() > MOST)
-            return Optional.of("The password is too long: take " + MOST + " characters at most.");
+            return Optional.of("The password is too long. Use at most " + MOST + " characters.");
         boolean isName = password.toLowerCase(Locale.ROOT).contains(user.value());
         return isName || password.chars().distinct().count() < 4
-                ? Optional.of("The password is too easily guessed: take one without your name, and of more letters.")
+                ? Optional.of("The password is too easy to guess. It must not contain your user" + " name, and it must have at least 4 different characters.")
                 : Optional.empty();
     }
 

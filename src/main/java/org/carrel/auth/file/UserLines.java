@@ -52,9 +52,9 @@ public record UserLines(Map<UserId, Entry> entries, List<Fault> faults) {
                 Entry entry = entry(line.strip(), before);
                 UserId user = entry.account().user();
                 if (entries.size() == MAX_USERS)
-                    throw new IllegalArgumentException("there are more than 100,000 users");
+                    throw new IllegalArgumentException("the users file can have at most 100,000 users");
                 if (entries.putIfAbsent(user, entry) != null)
-                    throw new IllegalArgumentException(user + " stands here twice; the first line counts");
+                    throw new IllegalArgumentException(user + " is already defined on an earlier line");
             } catch (IllegalArgumentException wrong) {
                 if (faults.size() < MAX_FAULTS) faults.add(new Fault(number, String.valueOf(wrong.getMessage())));
             }
@@ -73,7 +73,7 @@ public record UserLines(Map<UserId, Entry> entries, List<Fault> faults) {
     private static Entry entry(String line, Map<UserId, Entry> before) {
         String[] parts = line.split(":", -1);
         if (parts.length < 2 || parts.length > 3)
-            throw new IllegalArgumentException("a line is name:hash:groups, with 2 or 3 parts, not " + parts.length);
+            throw new IllegalArgumentException("expected name:hash or name:hash:groups, but the number of fields is " + parts.length);
         UserId user = new UserId(parts[0].strip());
         Set<String> groups = groups(parts.length == 3 ? parts[2] : "");
         Entry known = before.get(user);
@@ -89,7 +89,7 @@ public record UserLines(Map<UserId, Entry> entries, List<Fault> faults) {
         for (String group : list.split(",")) {
             if (group.isBlank()) continue;
             if (!GROUP.matcher(group.strip()).matches())
-                throw new IllegalArgumentException("a group must match " + GROUP);
+                throw new IllegalArgumentException("a group name must match " + GROUP);
             groups.add(group.strip());
         }
         return groups;

@@ -112,7 +112,7 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
         try {
             return UserLines.parse(text(file));
         } catch (IOException trouble) {
-            return new UserLines(Map.of(), List.of(new Fault(0, "can't be read: " + sentence(trouble))));
+            return new UserLines(Map.of(), List.of(new Fault(0, "could not read the users file: " + sentence(trouble))));
         }
     }
 
@@ -127,8 +127,8 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
             }
             unreadable = Optional.empty();
         } catch (IOException trouble) {
-            Fault fault = new Fault(0, "can't be read, so the users of before stay: " + sentence(trouble));
-            if (!unreadable.equals(Optional.of(fault))) LOG.error("users file file={} {}", file, fault.what());
+            Fault fault = new Fault(0, "could not read the users file, so the previously loaded users stay in effect: " + sentence(trouble));
+            if (!unreadable.equals(Optional.of(fault))) LOG.error("users file not loaded file={} {}", file, fault.what());
             unreadable = Optional.of(fault);
         }
     }
@@ -157,9 +157,9 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
 
     private UserLines read() throws IOException {
         UserLines read = UserLines.parse(text(file), lines.entries());
-        for (Fault fault : read.faults()) LOG.warn("users file file={} line={} {}", file, fault.line(), fault.what());
+        for (Fault fault : read.faults()) LOG.warn("invalid line in users file ignored file={} line={} {}", file, fault.line(), fault.what());
         LOG.info(
-                "users read file={} users={} faults={}",
+                "users file loaded file={} users={} faults={}",
                 file,
                 read.entries().size(),
                 read.faults().size());
@@ -172,10 +172,10 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
 
     private static String sentence(IOException trouble) {
         return switch (trouble) {
-            case NoSuchFileException _ -> "there is no such file";
+            case NoSuchFileException _ -> "the file does not exist";
             case AccessDeniedException closed -> closed(closed.getFile());
             case TextFile.UnfitException unfit ->
-                (unfit.line() == 0 ? "it " : "line " + unfit.line() + " ") + unfit.what();
+                (unfit.line() == 0 ? "the file " : "line " + unfit.line() + " ") + unfit.what();
             default -> String.valueOf(trouble.getMessage());
         };
     }
@@ -183,9 +183,9 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
     private static String closed(String file) {
         try {
             Object group = Files.getAttribute(Path.of("/proc/self"), "unix:gid");
-            return "the user Carrel runs as may not: chgrp " + group + " " + file + " && chmod g+r " + file;
+            return "permission denied for the user that Carrel runs as; run: chgrp " + group + " " + file + " && chmod g+r " + file;
         } catch (IOException unknown) {
-            return "the user Carrel runs as may not";
+            return "permission denied for the user that Carrel runs as";
         }
     }
 }

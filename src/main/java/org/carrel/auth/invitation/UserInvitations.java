@@ -26,7 +26,7 @@ public final class UserInvitations {
     private static final String PURPOSE = "invitation of a user";
     private static final String ONE = "user";
     private static final String MANY = "group";
-    private static final Outcome GONE = new Outcome.Refused("You can't sign in any more. Ask an administrator.");
+    private static final Outcome GONE = new Outcome.Refused("Your account is no longer active. Contact an administrator.");
 
     private final Signer signer;
     private final UserDesk users;
@@ -68,8 +68,8 @@ public final class UserInvitations {
 
     /// For a class: whoever has it becomes a user in the group, until it has so many members.
     public Invitation into(String group, int places, Duration life) {
-        require(places > 0 && places <= PLACES_MOST, "a group can be opened to 1 to " + PLACES_MOST + " people");
-        require(!group.equals(Account.ADMIN_GROUP), "nobody becomes an administrator by a link for many");
+        require(places > 0 && places <= PLACES_MOST, "a group invitation must be for 1 to " + PLACES_MOST + " users");
+        require(!group.equals(Account.ADMIN_GROUP), "a group invitation can't be used to create administrators");
         return signed(MANY + " " + group + " " + places, life);
     }
 
@@ -86,12 +86,12 @@ public final class UserInvitations {
     public Outcome accept(String code, String name, String password) throws IOException, InterruptedException {
         Optional<String[]> read = read(code);
         return switch (find(code)) {
-            case Found.Over() -> new Outcome.Refused("This link has been used, or is too old. Ask for a new one.");
+            case Found.Over() -> new Outcome.Refused("This link has expired or has already been used. Ask for a new link.");
             case Found.Full(int places) ->
-                new Outcome.Refused("All " + places + " places are taken. Ask who gave you the link.");
+                new Outcome.Refused("This invitation has reached its limit of " + places + " users. Contact the person who sent you the link.");
             case Found.Open(var user) -> {
                 Optional<UserId> wanted = user.or(() -> UserId.ofClient(Transliteration.latin(name)));
-                if (wanted.isEmpty()) yield new Outcome.Refused("Choose a user name of letters and digits.");
+                if (wanted.isEmpty()) yield new Outcome.Refused("Choose a user name that consists of letters and digits.");
                 Optional<String> weak = PasswordHash.objection(password, wanted.get());
                 if (weak.isPresent()) yield new Outcome.Refused(weak.get());
                 PasswordHash hash = PasswordHash.of(password);
@@ -135,7 +135,7 @@ public final class UserInvitations {
     }
 
     private Invitation signed(String words, Duration life) {
-        require(life.isPositive() && life.compareTo(LONGEST_LIFE) <= 0, "an invitation holds for up to 60 days");
+        require(life.isPositive() && life.compareTo(LONGEST_LIFE) <= 0, "an invitation can be valid for at most 60 days");
         Instant now = clock.instant();
         Instant expires = Instant.ofEpochSecond(now.plus(life).getEpochSecond());
         String text = words + " " + expires.getEpochSecond() + " " + now.toEpochMilli();

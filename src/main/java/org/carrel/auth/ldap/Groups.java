@@ -83,7 +83,7 @@ final class Groups {
             if (name.isDescendantOf(below, false) && take(name, name.getRDN().getAttributeValues()[0])) level.add(name);
         }
         for (int depth = 0; !level.isEmpty(); depth++) {
-            if (depth == DEEPEST) throw tooMany("more than " + DEEPEST + " groups in one another");
+            if (depth == DEEPEST) throw tooMany("groups that are nested more than " + DEEPEST + " levels deep");
             List<DN> above = new ArrayList<>();
             for (int from = 0; from < level.size(); from += AT_ONCE) {
                 List<Filter> any = new ArrayList<>();
@@ -118,7 +118,7 @@ final class Groups {
         ASN1OctetString next = null;
         do {
             if (time.instant().isAfter(deadline))
-                throw limit("the groups of somebody take longer than " + PATIENCE.toSeconds() + " s to read");
+                throw limit("reading a user's groups took longer than " + PATIENCE.toSeconds() + " s");
             request.setControls(new SimplePagedResultsControl(PAGE, next));
             SearchResult page = connection.search(request);
             for (SearchResultEntry group : page.getSearchEntries())
@@ -139,11 +139,11 @@ final class Groups {
     }
 
     private static LDAPException tooMany(String what) {
-        return limit("somebody is in " + what);
+        return limit("a user is in " + what);
     }
 
     private static LDAPException limit(String what) {
-        return new LDAPException(ResultCode.ADMIN_LIMIT_EXCEEDED, what + ": name fewer by `groups-from`");
+        return new LDAPException(ResultCode.ADMIN_LIMIT_EXCEEDED, what + "; set `groups-from` to a smaller part of the directory");
     }
 
     private static String[] values(Entry entry, String attribute) {

@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 
 /// What a directory couldn't do, said to the administrator with the next step.
 final class LdapFailures {
-    static final String NO_START_TLS = "no StartTLS: ";
-    static final String OWN_PASSWORD = "own password: ";
+    static final String NO_START_TLS = "StartTLS failed: ";
+    static final String OWN_PASSWORD = "bind failed: ";
     private static final int LONGEST = 400;
     private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}+");
 
@@ -22,28 +22,28 @@ final class LdapFailures {
 
     private static String why(ResultCode code, String said) {
         if (said.startsWith(NO_START_TLS))
-            return "the server doesn't encrypt by StartTLS: write ldaps:// if it has that, else `insecure: true`";
+            return "the LDAP server does not support StartTLS; use ldaps:// if" + " the server supports it, or set `insecure: true`";
         if (said.startsWith(OWN_PASSWORD))
-            return "the directory refuses Carrel itself: see to `bind` and `password-file`";
+            return "the LDAP server rejected Carrel's credentials; check `bind` and `password-file`";
         if (said.contains("PKIX path"))
-            return "nobody known here signed the server's certificate: name that authority's file in `ca-file`";
+            return "the LDAP server's certificate is not signed by a trusted" + " authority; set `ca-file` to the CA certificate";
         if (said.contains("CertificateExpired") || said.contains("NotAfter"))
-            return "the server's certificate has expired: renew it there";
+            return "the LDAP server's certificate has expired; renew it";
         if (said.contains("No name matching") || said.contains("No subject alternative"))
-            return "the server's certificate is for another name: write one that stands in it";
-        if (said.contains("UnknownHost")) return "no machine has this name: see to `servers`";
-        if (code.equals(ResultCode.NO_SUCH_OBJECT)) return "`base` or `groups-from` isn't in the directory";
-        if (code.equals(ResultCode.INVALID_DN_SYNTAX)) return "`base` or `groups-from` must be like dc=lab,dc=example";
-        if (code.equals(ResultCode.FILTER_ERROR)) return "`filter` must be like (departmentNumber=7)";
-        if (code.equals(ResultCode.REFERRAL)) return "another server has what is below `base`: name that one";
+            return "the LDAP server's certificate does not match its host name;" + " use a host name from the certificate in `servers`";
+        if (said.contains("UnknownHost")) return "could not resolve the LDAP server's host name; check `servers`";
+        if (code.equals(ResultCode.NO_SUCH_OBJECT)) return "`base` or `groups-from` does not exist in the LDAP directory";
+        if (code.equals(ResultCode.INVALID_DN_SYNTAX)) return "`base` and `groups-from` must be distinguished names such as dc=lab,dc=example";
+        if (code.equals(ResultCode.FILTER_ERROR)) return "`filter` must be an LDAP filter such as (departmentNumber=7)";
+        if (code.equals(ResultCode.REFERRAL)) return "the LDAP server returned a referral for `base`; set" + " `servers` to the server that has these entries";
         if (code.equals(ResultCode.SIZE_LIMIT_EXCEEDED))
-            return "the directory tells only a part: raise what it lets Carrel's `bind` read at once";
+            return "the LDAP server returned incomplete results; raise the size limit for the `bind` account";
         if (code.equals(ResultCode.STRONG_AUTH_REQUIRED) || code.equals(ResultCode.CONFIDENTIALITY_REQUIRED))
-            return "the directory wants passwords encrypted: leave `insecure` out";
+            return "the LDAP server requires an encrypted connection; remove the `insecure` setting";
         if (code.equals(ResultCode.OPERATIONS_ERROR)
                 || code.equals(ResultCode.INAPPROPRIATE_AUTHENTICATION)
                 || code.equals(ResultCode.INSUFFICIENT_ACCESS_RIGHTS))
-            return "the directory lets nobody search who hasn't signed in: see to `bind` and `password-file`";
+            return "the LDAP server does not allow anonymous searches; check `bind` and `password-file`";
         return "";
     }
 }

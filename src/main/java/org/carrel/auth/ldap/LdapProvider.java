@@ -83,7 +83,7 @@ public final class LdapProvider implements PasswordProvider {
         DirectoryKind kind = DirectoryKind.of(connection);
         People people = new People(settings, kind, connection);
         return switch (people.of(subject)) {
-            case Found.Nobody() -> new Status.Disabled("the directory has no such entry any more");
+            case Found.Nobody() -> new Status.Disabled("the user's entry no longer exists in the directory");
             case Found.Several _ -> new Status.Unknown();
             case Found.One(var entry) -> {
                 Optional<String> closed = AccountState.closed(entry, time.instant());
@@ -113,7 +113,7 @@ public final class LdapProvider implements PasswordProvider {
         Optional<SearchResultEntry> somebody = people.anybody();
         if (somebody.isEmpty())
             return Optional.of(
-                    "nobody is seen below `base`: see to `bind`, which may have to be let read, and `filter`");
+                    "no users were found under `base`; check `filter`, and" + " check that the `bind` account has read permission");
         // who can't be told apart, or whose groups can't be read, can't sign in
         claims(connection, people, kind, somebody.get());
         return Optional.empty();
@@ -140,7 +140,7 @@ public final class LdapProvider implements PasswordProvider {
     }
 
     private static String several(List<String> names) {
-        return "several entries have this name: " + String.join(" and ", names);
+        return "several LDAP entries have this user name: " + String.join(" and ", names);
     }
 
     private String nobody() throws LDAPException {
@@ -159,6 +159,6 @@ public final class LdapProvider implements PasswordProvider {
     private static LDAPException untold(SearchResultEntry entry, String attribute) {
         return new LDAPException(
                 ResultCode.NO_SUCH_ATTRIBUTE,
-                entry.getDN() + " shows no " + attribute + ": let Carrel's `bind` read it, or name another attribute");
+                entry.getDN() + " has no readable " + attribute + " attribute; give the `bind` account permission to" + " read it, or configure a different attribute");
     }
 }

@@ -50,7 +50,7 @@ final class LdapServers {
 
     <T> T ask(Question<T> question) throws LDAPException {
         Instant began = time.instant();
-        LDAPException last = new LDAPException(ResultCode.CONNECT_ERROR, "no server is named");
+        LDAPException last = new LDAPException(ResultCode.CONNECT_ERROR, "no LDAP server is configured");
         for (String server : inOrder(began)) {
             if (time.instant().isAfter(began.plus(PATIENCE_WITH_ALL))) break;
             try {
@@ -60,7 +60,7 @@ final class LdapServers {
             } catch (LDAPException failed) {
                 if (failed.getResultCode().isConnectionUsable()) throw failed;
                 silentSince.put(server, time.instant());
-                LOG.warn("directory doesn't answer server={} cause={}", server, LdapFailures.sentence(failed));
+                LOG.warn("LDAP server not responding server={} cause={}", server, LdapFailures.sentence(failed));
                 last = failed;
             }
         }
@@ -146,7 +146,7 @@ final class LdapServers {
             return Files.readString(settings.passwordFile().orElseThrow()).strip();
         } catch (IOException unreadable) {
             throw new LDAPException(
-                    ResultCode.PARAM_ERROR, "the password file can't be read: " + unreadable, unreadable);
+                    ResultCode.PARAM_ERROR, "could not read the password file: " + unreadable, unreadable);
         }
     }
 }

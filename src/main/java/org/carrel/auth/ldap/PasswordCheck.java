@@ -63,9 +63,9 @@ final class PasswordCheck {
         Matcher reason = REASON.matcher(said);
         if (!reason.find()) return Optional.empty();
         return switch (reason.group(1)) {
-            case "530" -> Optional.of(new Verdict.Barred(Bar.ACCOUNT, "the account may not sign in at this hour"));
+            case "530" -> Optional.of(new Verdict.Barred(Bar.ACCOUNT, "the account is not allowed to sign in at this time of day"));
             case "531" ->
-                Optional.of(new Verdict.Barred(Bar.ACCOUNT, "the account may sign in from certain machines only"));
+                Optional.of(new Verdict.Barred(Bar.ACCOUNT, "the account is only allowed to sign in from specific computers"));
             case "532" -> Optional.of(new Verdict.Barred(Bar.PASSWORD, "the password has expired"));
             case "533" -> Optional.of(new Verdict.Barred(Bar.ACCOUNT, "the account is disabled in the directory"));
             case "701" -> Optional.of(new Verdict.Barred(Bar.ACCOUNT, "the account has expired in the directory"));

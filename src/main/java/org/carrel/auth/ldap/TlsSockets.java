@@ -58,12 +58,12 @@ final class TlsSockets extends SSLSocketFactory {
 
     @Override
     public Socket createSocket(String name, int port, InetAddress from, int fromPort) {
-        throw new UnsupportedOperationException("from an address of its own");
+        throw new UnsupportedOperationException("binding to a local address is not supported");
     }
 
     @Override
     public Socket createSocket(InetAddress address, int port, InetAddress from, int fromPort) {
-        throw new UnsupportedOperationException("from an address of its own");
+        throw new UnsupportedOperationException("binding to a local address is not supported");
     }
 
     @Override

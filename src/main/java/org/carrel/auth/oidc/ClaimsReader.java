@@ -32,8 +32,7 @@ record ClaimsReader(String username, List<String> groups) {
     /// @throws IllegalArgumentException when nobody can be known by it; the message is for administrators
     Claims claims(Subject subject, Map<String, Object> told) {
         if (!(told.get(username) instanceof String name) || name.isBlank())
-            throw new IllegalArgumentException("it doesn't tell `" + username
-                    + "`; let it, or name another claim by `username`. It tells " + told.keySet());
+            throw new IllegalArgumentException("the identity provider did not send the claim `" + username + "`; add the claim at the provider, or set `username` to one of the claims that it sent: " + told.keySet());
         Optional<Set<String>> found = groups(told);
         return new Claims(
                 subject, name.strip(), found.isPresent() || areElsewhere(told) ? found : Optional.of(Set.of()));

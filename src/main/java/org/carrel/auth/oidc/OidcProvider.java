@@ -107,7 +107,7 @@ public final class OidcProvider implements RedirectProvider {
         } catch (TokenEndpoint.RefusedException refused) {
             return refused.isOfClient
                     ? List.of(refused.getMessage()
-                            + "; compare `client-id` and `client-secret-file` with what is registered there")
+                            + "; check that `client-id` and `client-secret-file` match the" + " client that is registered at the identity provider")
                     : List.of();
         } catch (IOException silent) {
             return List.of(String.valueOf(silent.getMessage()));
@@ -158,15 +158,15 @@ public final class OidcProvider implements RedirectProvider {
         String named = parameters.get("iss");
         if (named == null)
             return provider.metadata().supportsAuthorizationResponseIssuerParam()
-                    ? Optional.of("the answer doesn't name its issuer")
+                    ? Optional.of("the identity provider's response has no issuer (iss)")
                     : Optional.empty();
-        return named.equals(issuer.getValue()) ? Optional.empty() : Optional.of("the answer is by " + named);
+        return named.equals(issuer.getValue()) ? Optional.empty() : Optional.of("the response is from an unexpected issuer: " + named);
     }
 
     private Verdict vouched(Read provider, SignInAttempt attempt, OIDCTokens told)
             throws IOException, BadJOSEException, JOSEException, java.text.ParseException {
         if (!(told.getIDToken() instanceof SignedJWT idToken))
-            return new Verdict.Refused("the ID token isn't signed, or there is none");
+            return new Verdict.Refused("the ID token is missing or not signed");
         JWTClaimsSet claims = idToken.getJWTClaimsSet();
         Instant ours = clock.instant();
         Instant theirs =
@@ -177,14 +177,13 @@ public final class OidcProvider implements RedirectProvider {
         // the SDK checks the audience only
         String asker = claims.getStringClaim("azp");
         if (asker != null && !asker.equals(client.getValue()))
-            return new Verdict.Refused("the ID token was made for " + asker);
+            return new Verdict.Refused("the ID token was issued for a different client: " + asker);
         if (attempt.anew()) {
             Date asked = claims.getDateClaim("auth_time");
             if (asked == null)
-                return new Verdict.Refused("it doesn't tell when it asked for the password; let the ID token hold"
-                        + " `auth_time`, which some providers call an optional claim");
+                return new Verdict.Refused("the ID token has no `auth_time` claim; enable the claim at the" + " identity provider, where it may be listed as an optional claim");
             if (asked.toInstant().isBefore(attempt.began().minus(SKEW)))
-                return new Verdict.Refused("it didn't ask for the password again");
+                return new Verdict.Refused("the identity provider did not re-authenticate the user");
         }
         Map<String, Object> all = all(provider, told, claims.getSubject(), claims.getClaims());
         return new Verdict.Vouched(
@@ -221,7 +220,7 @@ public final class OidcProvider implements RedirectProvider {
                 validator(provider).validate(idToken, null);
                 claims = idToken.getJWTClaimsSet().getClaims();
                 if (!subject.id().equals(claims.get("sub")))
-                    throw new BadJOSEException("the answer is about somebody else");
+                    throw new BadJOSEException("the ID token is for a different user");
             }
             RefreshToken next = told.getRefreshToken() == null ? token : told.getRefreshToken();
             Map<String, Object> all = all(provider, told, subject.id(), claims);
@@ -276,7 +275,7 @@ public final class OidcProvider implements RedirectProvider {
                             issuer, client, false, discovery.read().keys(), null)
                     .validate(SignedJWT.parse(logoutToken));
             if (claims.getSessionID() == null)
-                throw new IOException("it names no session; set `backchannel_logout_session_required` at the provider");
+                throw new IOException("the logout token has no session ID; set" + " `backchannel_logout_session_required` at the identity provider");
             return claims.getSessionID().getValue();
         } catch (BadJOSEException | JOSEException | java.text.ParseException unfit) {
             throw new IOException(unfit.getMessage(), unfit);

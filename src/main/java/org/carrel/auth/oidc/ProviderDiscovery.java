@@ -70,17 +70,15 @@ final class ProviderDiscovery {
             answer.ensureStatusCode(200);
             OIDCProviderMetadata metadata = OIDCProviderMetadata.parse(answer.getBodyAsJSONObject());
             if (!metadata.getIssuer().equals(issuer))
-                throw new IOException("the provider calls itself " + metadata.getIssuer()
-                        + "; write it so into `issuer`, if that is the one you mean");
+                throw new IOException("the identity provider reports its issuer as " + metadata.getIssuer() + "; if this is the correct provider, set `issuer` to exactly that value");
             if (metadata.getAuthorizationEndpointURI() == null || metadata.getTokenEndpointURI() == null)
-                throw new IOException(issuer + " has no place to sign in");
+                throw new IOException(issuer + " has no authorization endpoint or no token endpoint");
             boolean sameKeys = known.filter(it -> it.metadata().getJWKSetURI().equals(metadata.getJWKSetURI()))
                     .isPresent();
             return new Read(metadata, sameKeys ? known.get().keys() : keys(metadata), now);
         } catch (ParseException unfit) {
             throw new IOException(
-                    issuer + " is no provider of OpenID Connect (" + unfit.getMessage()
-                            + "); `issuer` is what its documentation calls so",
+                    issuer + " is not an OpenID Connect provider (" + unfit.getMessage() + "); set `issuer` to the issuer URL from your provider's documentation",
                     unfit);
         }
     }

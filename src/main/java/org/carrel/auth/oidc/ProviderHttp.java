@@ -50,7 +50,7 @@ final class ProviderHttp implements HTTPRequestSender, ResourceRetriever {
     public Resource retrieveResource(URL address) throws IOException {
         HttpResponse<String> answer =
                 answer(HttpRequest.newBuilder(URI.create(address.toString())).build());
-        if (answer.statusCode() != 200) throw new IOException(address + " answered with status " + answer.statusCode());
+        if (answer.statusCode() != 200) throw new IOException(address + " responded with status " + answer.statusCode());
         return new Resource(
                 answer.body(), answer.headers().firstValue("Content-Type").orElse(null));
     }
@@ -61,12 +61,12 @@ final class ProviderHttp implements HTTPRequestSender, ResourceRetriever {
         try {
             return answer.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException failed) {
-            throw new IOException(request.uri() + " doesn't answer: " + failed.getCause(), failed);
+            throw new IOException(request.uri() + " is not responding: " + failed.getCause(), failed);
         } catch (TimeoutException slow) {
-            throw new IOException(request.uri() + " didn't answer in " + PATIENCE.toSeconds() + " s", slow);
+            throw new IOException(request.uri() + " did not respond within " + PATIENCE.toSeconds() + " s", slow);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException(request.uri() + " wasn't waited for");
+            throw new InterruptedIOException(request.uri() + ": the request was interrupted");
         } finally {
             answer.cancel(true);
         }

@@ -76,8 +76,7 @@ final class TokenEndpoint {
             return ((OIDCTokenResponse) told.toSuccessResponse()).getOIDCTokens();
         } catch (ParseException unfit) {
             throw new IOException(
-                    provider.getTokenEndpointURI() + " answered with status " + answer.getStatusCode()
-                            + " and no token",
+                    provider.getTokenEndpointURI() + " responded with status " + answer.getStatusCode() + " and no token",
                     unfit);
         }
     }
@@ -88,7 +87,7 @@ final class TokenEndpoint {
         try {
             secret = new Secret(Files.readString(file).strip());
         } catch (IOException unread) {
-            throw new RefusedException("the client's secret can't be read: " + unread);
+            throw new RefusedException("could not read the client secret: " + unread);
         }
         List<ClientAuthenticationMethod> known = provider.getTokenEndpointAuthMethods();
         boolean basic = known == null || known.contains(ClientAuthenticationMethod.CLIENT_SECRET_BASIC);
@@ -108,12 +107,12 @@ final class TokenEndpoint {
                 throw new RefusedException(told.toErrorResponse().getErrorObject());
             UserInfo info = told.toSuccessResponse().getUserInfo();
             if (info == null)
-                throw new IOException("userinfo is signed; let the provider tell the groups in the ID token");
-            if (!info.getSubject().getValue().equals(subject)) throw new IOException("userinfo is about somebody else");
+                throw new IOException("signed userinfo responses are not supported; configure the" + " identity provider to include groups in the ID token");
+            if (!info.getSubject().getValue().equals(subject)) throw new IOException("the userinfo response is for a different user");
             return info.toJSONObject();
         } catch (ParseException unfit) {
             throw new IOException(
-                    provider.getUserInfoEndpointURI() + " answered with status " + answer.getStatusCode(), unfit);
+                    provider.getUserInfoEndpointURI() + " responded with status " + answer.getStatusCode(), unfit);
         }
     }
 }

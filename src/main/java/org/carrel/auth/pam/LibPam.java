@@ -54,7 +54,7 @@ final class LibPam {
                 // some modules want one; sshd and cron give theirs such a name, too
                 int named = (int) SET_ITEM.invokeExact(handle, TTY, arena.allocateFrom(service.name()));
                 int waits = (int) SET_ITEM.invokeExact(handle, FAIL_DELAY, conversation.delayFunction());
-                if (named != SUCCESS || waits != SUCCESS) throw new IllegalStateException("libpam has no memory");
+                if (named != SUCCESS || waits != SUCCESS) throw new IllegalStateException("libpam is out of memory");
                 if (password.isPresent()) code = (int) AUTHENTICATE.invokeExact(handle, FLAGS);
                 boolean proven = code == SUCCESS;
                 if (proven) code = (int) ACCT_MGMT.invokeExact(handle, FLAGS);

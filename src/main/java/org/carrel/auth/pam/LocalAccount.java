@@ -102,7 +102,7 @@ record LocalAccount(String name, int uid, Set<String> groups) {
             error = lookup.into(arena.allocate(bytes), result);
         }
         if (!NOT_FOUND.contains(error))
-            throw new IOException("this machine can't look up accounts now (error " + error + " of its name services)");
+            throw new IOException("could not look up system accounts (name service error " + error + ")");
         return result.get(ADDRESS, 0).address() != 0;
     }
 

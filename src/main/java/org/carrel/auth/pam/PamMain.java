@@ -69,8 +69,7 @@ public final class PamMain {
     }
 
     private void end() {
-        System.err.println("PAM hasn't answered within " + patience.toSeconds()
-                + " s, so the process that asks it ends; see to the modules that its service names");
+        System.err.println("PAM did not respond within " + patience.toSeconds() + " s, so the PAM helper process is exiting; check the modules in the PAM service file");
         Runtime.getRuntime().halt(1);
     }
 

@@ -97,9 +97,9 @@ public final class PamProcess implements AutoCloseable {
         try {
             return answer.get(patience.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException ended) {
-            throw new IOException("the process that asks PAM has ended; try again", ended);
+            throw new IOException("the PAM helper process exited; try again", ended);
         } catch (TimeoutException silent) {
-            throw new IOException("PAM hasn't answered within " + patience.toSeconds() + " s", silent);
+            throw new IOException("PAM did not respond within " + patience.toSeconds() + " s", silent);
         } finally {
             forget(number);
         }
@@ -116,7 +116,7 @@ public final class PamProcess implements AutoCloseable {
             keeper.getOutputStream().write(lines.getBytes(StandardCharsets.UTF_8));
             keeper.getOutputStream().flush();
         } catch (IOException gone) {
-            throw new IOException("the process that asks PAM was killed; restart Carrel", gone);
+            throw new IOException("the PAM helper process was killed; restart Carrel", gone);
         }
         running = true;
         asked.put(number, answer);
@@ -150,8 +150,8 @@ public final class PamProcess implements AutoCloseable {
             unanswered = List.copyOf(asked.values());
             asked.clear();
         }
-        if (!unanswered.isEmpty()) LOG.warn("the process that asks PAM has ended unanswered={}", unanswered.size());
-        for (CompletableFuture<PamAnswer> each : unanswered) each.completeExceptionally(new IOException("no answer"));
+        if (!unanswered.isEmpty()) LOG.warn("PAM helper process exited unanswered={}", unanswered.size());
+        for (CompletableFuture<PamAnswer> each : unanswered) each.completeExceptionally(new IOException("no response from PAM"));
     }
 
     @Override

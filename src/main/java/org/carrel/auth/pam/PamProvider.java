@@ -49,7 +49,7 @@ public final class PamProvider implements PasswordProvider {
     public Verdict authenticate(Credentials credentials) throws InterruptedException {
         if (credentials.password().isEmpty()) return new Verdict.Challenge("no password");
         if (!isName(credentials.name()) || credentials.password().indexOf('\0') >= 0) return new Verdict.NotMine();
-        if (!places.tryAcquire()) return new Verdict.Unreachable(AT_ONCE + " people wait for it already");
+        if (!places.tryAcquire()) return new Verdict.Unreachable(AT_ONCE + " sign-ins are already waiting for PAM");
         try {
             PamAnswer answer = ask(credentials.name(), Optional.of(credentials.password()));
             return switch (answer.outcome()) {
@@ -81,8 +81,8 @@ public final class PamProvider implements PasswordProvider {
     private Status gone(String name) {
         Instant since = missing.computeIfAbsent(name, _ -> time.instant());
         return since.plus(GONE_AFTER).isAfter(time.instant())
-                ? new Status.Unreachable("the machine doesn't know the account " + name + " now")
-                : new Status.Disabled("the machine has no account " + name + " any more");
+                ? new Status.Unreachable("the system account " + name + " can't be found at the moment")
+                : new Status.Disabled("the system account " + name + " no longer exists");
     }
 
     @Override

@@ -20,16 +20,13 @@ public record PamService(String name, Optional<Path> directory) {
         Path file = place().resolve(name);
         return Files.exists(file)
                 ? Optional.empty()
-                : Optional.of("there is no " + file
-                        + ", which says how PAM checks passwords; docs/guide/sign-in.md says what to write there");
+                : Optional.of("the PAM service file " + file + " does not exist; see docs/guide/sign-in.md for what to put in it");
     }
 
     /// @return a sentence when it asks for more than a password
     Optional<String> codes() {
         return OneTimeCodes.module(place(), name)
-                .map(module -> module + " asks for a one-time code, which the sign-in page has no field for; name a"
-                        + " service without it, or give pam_google_authenticator.so the option forward_pass: then people"
-                        + " type the code behind their password");
+                .map(module -> module + " asks for a one-time code, but the sign-in page has no field for it. Use a PAM" + " service without this module, or add the forward_pass option to" + " pam_google_authenticator.so, which lets users type the code after their password");
     }
 
     private Path place() {

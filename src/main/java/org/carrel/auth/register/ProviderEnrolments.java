@@ -31,7 +31,7 @@ public final class ProviderEnrolments implements Enrolments, Troubles {
     private static final Logger LOG = LoggerFactory.getLogger(ProviderEnrolments.class);
     private static final Enrolled.Refused NAME_TAKEN = new Enrolled.Refused(
             "name-taken",
-            "Your user name belongs to another account here. Ask an administrator which of the two is yours.");
+            "Your user name is already used by another account. Contact an administrator.");
 
     private final UserRegister register;
     private final UserDirectory file;
@@ -66,7 +66,7 @@ public final class ProviderEnrolments implements Enrolments, Troubles {
             if (name.isEmpty() || Account.isReserved(name.get()))
                 return new Enrolled.Refused(
                         "no-name",
-                        "Nobody can have your user name here. Ask an administrator to let you sign in by another one.");
+                        "Your user name is not allowed on this site. Ask an" + " administrator to help you sign in with a different name.");
             Optional<RegisteredUser> before = register.user(name.get());
             Optional<Enrolled.Refused> objection = objection(name.get(), before, claims);
             if (objection.isPresent()) return objection.get();
@@ -88,10 +88,10 @@ public final class ProviderEnrolments implements Enrolments, Troubles {
                         .isPresent()) return Optional.of(NAME_TAKEN);
         if (holder.filter(it -> it.administered().state() == State.DISABLED).isPresent())
             return Optional.of(new Enrolled.Refused(
-                    "disabled", "Your account is disabled here. Ask an administrator to enable it."));
+                    "disabled", "Your account is disabled. Ask an administrator to enable it."));
         if (before.isEmpty() && register.isFull())
             return Optional.of(
-                    new Enrolled.Refused("full", "No more users can be let in. Ask an administrator to remove some."));
+                    new Enrolled.Refused("full", "The maximum number of users has been reached. Ask" + " an administrator to remove unused accounts."));
         return holder.isPresent() ? Optional.empty() : objectionElsewhere(name);
     }
 
@@ -99,15 +99,15 @@ public final class ProviderEnrolments implements Enrolments, Troubles {
         return switch (elsewhere.of(name)) {
             case Standing.Free() -> Optional.empty();
             case Standing.Taken(var at) -> {
-                LOG.warn("a newcomer's name stands in the users file of another machine user={} node={}", name, at);
+                LOG.warn("new user's name is already in another node's users file user={} node={}", name, at);
                 yield Optional.of(NAME_TAKEN);
             }
             case Standing.Untold(var by) -> {
-                LOG.warn("nobody new comes in before this machine says whom its users file names node={}", by);
+                LOG.warn("could not check another node's users file, so new users are refused for now node={}", by);
                 yield Optional.of(
                         new Enrolled.Refused(
                                 "untold",
-                                "One of the machines can't be asked whether your user name is somebody else's. Try again in a moment, or tell an administrator."));
+                                "Could not check whether your user name is available, because a server is" + " not responding. Try again in a moment, or contact an administrator."));
             }
         };
     }

@@ -46,7 +46,7 @@ public final class ProviderWatch implements Troubles, AutoCloseable {
                 try {
                     checks.round(concerned.get());
                 } catch (IOException | RuntimeException failed) {
-                    LOG.error("users not looked up provider={}", id, failed);
+                    LOG.error("could not look up users provider={}", id, failed);
                 }
             }
         } catch (InterruptedException _) {
@@ -68,8 +68,8 @@ public final class ProviderWatch implements Troubles, AutoCloseable {
         checks.forEach((id, each) -> each.silence()
                 .ifPresent(silence -> all.add(new Trouble(
                         "users",
-                        "the provider " + id + " hasn't answered since " + silence.since() + ": " + silence.why(),
-                        "mend it; who is signed in stays so for a day, and nobody new gets in by it"))));
+                        "the identity provider " + id + " has not responded since " + silence.since() + ": " + silence.why(),
+                        "restore the connection to the identity provider; until then its users can't" + " sign in, and those who are already signed in stay signed in for one day"))));
         return all;
     }
 

@@ -59,8 +59,8 @@ final class RegisterFile implements AutoCloseable {
             each.accept(Json.readAnswer(line.getBytes(StandardCharsets.UTF_8), UserWords.class)
                     .registered());
         } catch (IOException | IllegalArgumentException damaged) {
-            LOG.error("a user can't be read file={} line={}", file, lines, damaged);
-            if (faults.size() < FAULTS_MOST) faults.add(file + ":" + lines + " is damaged and doesn't count");
+            LOG.error("could not read user record file={} line={}", file, lines, damaged);
+            if (faults.size() < FAULTS_MOST) faults.add(file + ":" + lines + " is damaged and was ignored");
         }
     }
 
@@ -93,7 +93,7 @@ final class RegisterFile implements AutoCloseable {
         } catch (IOException failed) {
             if (!WriteFault.isOfDisk(failed)) throw failed;
             LOG.error(
-                    "users not written, a restart would forget the change file={} because=\"{}\" next=\"make room there\"",
+                    "could not save users, so the change will be lost on restart" + " file={} because=\"{}\" next=\"free up disk space\"",
                     file,
                     WriteFault.reason(failed));
         }

@@ -142,15 +142,15 @@ final class SubjectChecks {
 
     private void silent(String why, List<RegisteredUser> asked) throws IOException, InterruptedException {
         Instant since = silence.map(Silence::since).orElseGet(clock::instant);
-        if (silence.isEmpty()) LOG.warn("a provider doesn't answer provider={} cause=\"{}\"", provider, why);
+        if (silence.isEmpty()) LOG.warn("identity provider not responding provider={} cause=\"{}\"", provider, why);
         silence = Optional.of(new Silence(since, why));
         if (clock.instant().isBefore(since.plus(PATIENCE))) return;
-        for (RegisteredUser user : asked) out(user, provider + " hasn't answered for a day");
+        for (RegisteredUser user : asked) out(user, provider + " has not responded for a day");
     }
 
     private boolean out(RegisteredUser user, String why) throws IOException, InterruptedException {
         if (user.provided().out().isPresent()) return true;
-        LOG.info("user out user={} provider={} cause=\"{}\"", user.user(), provider, why);
+        LOG.info("user's access suspended after identity provider check user={} provider={} cause=\"{}\"", user.user(), provider, why);
         Provided known = user.provided();
         return change(
                 user,

@@ -149,7 +149,7 @@ public final class UserRegister implements UserDirectory, SharedUsers, Troubles,
         for (RegisteredUser it : told) {
             Optional<RegisteredUser> present = user(it.user());
             if (present.isEmpty() && users.size() + changed.size() >= USERS_MOST) {
-                LOG.error("a user of another node isn't kept, there are too many user={}", it.user());
+                LOG.error("could not store user from another node, because the user registry is full user={}", it.user());
                 continue;
             }
             RegisteredUser merged = present.map(it::merged).orElse(it);
@@ -215,12 +215,12 @@ public final class UserRegister implements UserDirectory, SharedUsers, Troubles,
     public List<Trouble> present() {
         List<Trouble> all = new ArrayList<>();
         for (String fault : file.faults())
-            all.add(new Trouble("users", fault, "the other nodes tell it again; alone, add the user once more"));
+            all.add(new Trouble("users", fault, "in a cluster, the user is restored automatically from" + " other nodes; on a single node, add the user again"));
         if (users.size() >= CROWDED)
             all.add(new Trouble(
                     "users",
-                    users.size() + " users are known, and there can't be more than " + USERS_MOST,
-                    "remove some who won't come again"));
+                    users.size() + " users are in the user registry, and the limit is " + USERS_MOST,
+                    "remove users who no longer need access"));
         return all;
     }
 

@@ -48,7 +48,7 @@ public record Roster(List<Person> people, List<Skipped> skipped, String guessed)
 
     public static Roster read(byte[] file) throws UnreadableException {
         if (file.length > BYTES_MOST)
-            throw new UnreadableException("The file is larger than 1 MiB. Save the columns that are needed, alone.");
+            throw new UnreadableException("The file is larger than 1 MiB. Remove the columns that you do not need and try again.");
         RosterText letters = RosterText.of(file);
         if (USERS_FILE.matcher(letters.text()).find()) return ofUsersFile(letters.text());
         RosterTable table = RosterTable.of(letters.text());
@@ -85,13 +85,12 @@ public record Roster(List<Person> people, List<Skipped> skipped, String guessed)
             if (address.find()) people.add(line, address.group(1), "", address.group(), Set.of());
             else if (UserId.isWellFormed(entry)) people.add(line, entry, "", "", Set.of());
             else
-                throw new UnreadableException("No row names the columns. Write one above the people, such as"
-                        + " \"name;e-mail;group\"; a column \"user\" says what each is called here.");
+                throw new UnreadableException("The class list has no header row. Add a first row such as" + " \"name;e-mail;group\". To choose the user names, include a \"user\" column.");
         }
     }
 
     private static UnreadableException tooMany() {
-        return new UnreadableException("The list has more than 10,000 people. Take it in parts.");
+        return new UnreadableException("The class list has more than 10,000 people. Split it into smaller files.");
     }
 
     /// Those found so far, by name.
@@ -110,27 +109,27 @@ public record Roster(List<Person> people, List<Skipped> skipped, String guessed)
                     .filter(it -> !it.isEmpty())
                     .findFirst()
                     .orElse("");
-            if (!mail.isEmpty() && !hasAddress) skip(row.line(), "\"" + mail + "\" is no e-mail address");
-            else if (called.isEmpty()) skip(row.line(), "nobody is named there");
+            if (!mail.isEmpty() && !hasAddress) skip(row.line(), "\"" + mail + "\" is not a valid email address");
+            else if (called.isEmpty()) skip(row.line(), "the row has no name or email address");
             else add(row.line(), called, name, mail, groups(row, columns));
         }
 
         void add(int line, String called, String name, String mail, Set<String> groups) throws UnreadableException {
             Optional<UserId> user = UserId.ofClient(Transliteration.latin(called));
             if (user.isEmpty() || Account.isReserved(user.get())) {
-                skip(line, "nobody can be called \"" + called + "\" here; add a column \"user\"");
+                skip(line, "\"" + called + "\" can't be used as a user name; add a \"user\" column to choose a different name");
                 return;
             }
             Person before = people.get(user.get());
             if (before != null && !(before.name().equals(name) && before.mail().equalsIgnoreCase(mail))) {
-                skip(line, user.get() + " is somebody else in line " + before.line() + "; add a column \"user\"");
+                skip(line, user.get() + " is already the user name of a different person on line " + before.line() + "; add a \"user\" column to choose a different name");
                 return;
             }
             // a list may have a line for each group somebody is in
             Set<String> all = new TreeSet<>(groups);
             if (before != null) all.addAll(before.groups());
             if (all.contains(Account.ADMIN_GROUP)) {
-                skip(line, "no list makes administrators; give " + user.get() + " that group afterwards");
+                skip(line, "a class list can't create administrators; add " + user.get() + " to the admin group after the import");
                 return;
             }
             int first = before == null ? line : before.line();
@@ -143,7 +142,7 @@ public record Roster(List<Person> people, List<Skipped> skipped, String guessed)
         }
 
         Roster roster(String guessed) throws UnreadableException {
-            if (people.isEmpty() && skipped.isEmpty()) throw new UnreadableException("Nobody stands in this file.");
+            if (people.isEmpty() && skipped.isEmpty()) throw new UnreadableException("The file does not list any people.");
             return new Roster(List.copyOf(people.values()), List.copyOf(skipped), guessed);
         }
 

@@ -69,13 +69,13 @@ public final class RosterImport {
             boolean inFile =
                     person.password().isEmpty() && file.find(person.user()).isPresent();
             return inFile
-                    ? new Step(person, What.SKIPPED, groups, "stands in the users file, and is changed there")
+                    ? new Step(person, What.SKIPPED, groups, "this user is defined in the users file and can only be changed in that file")
                     : new Step(person, What.NEW, groups, "");
         }
         Set<String> now = present.get().administered().groups();
         groups.addAll(now);
         if (groups.size() > RegisteredUser.GROUPS_MOST)
-            return new Step(person, What.SKIPPED, groups, "would be in more than 64 groups");
+            return new Step(person, What.SKIPPED, groups, "this user would be in more than 64 groups");
         return new Step(person, groups.equals(now) ? What.SAME : What.CHANGED, groups, "");
     }
 }
