@@ -74,7 +74,7 @@ final class SignInPages {
                 request,
                 500,
                 "proxy",
-                "The proxy in front of this portal is misconfigured",
+                "The reverse proxy for this portal is misconfigured",
                 "The proxy sends your identity for /sign-in but not for " + next.split("\\?", 2)[0] + ". Contact an administrator: the proxy must" + " authenticate users on every path of this host and send " + header + " with each request. In nginx, put the auth_… and proxy_set_header " + header + " lines in location /.",
                 next,
                 "Try again",

@@ -391,7 +391,7 @@ class CarryTest {
                 RawClient client = stage.client()) {
             assertThat(client.exchange(stage.get("/")).status()).isEqualTo(502);
             assertThat(stage.hindered().getFirst().why())
-                    .isEqualTo(new Hindrance.BrokeOff("It closed the connection without an answer."));
+                    .isEqualTo(new Hindrance.BrokeOff("The app closed the connection without sending a response."));
             assertThat(client.exchange(stage.get("/")).status())
                     .as("the connection goes on")
                     .isEqualTo(502);

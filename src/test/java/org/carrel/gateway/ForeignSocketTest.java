@@ -60,7 +60,7 @@ class ForeignSocketTest {
                 assertThat(client.exchange(stage.get("/")).status()).isEqualTo(502);
             assertThat(stage.hindered())
                     .extracting(Stage.Hindered::why)
-                    .containsOnly(new Hindrance.Silent(false, "its socket is held by another user"));
+                    .containsOnly(new Hindrance.Silent(false, "the session's socket is owned by another user"));
             assertThat(stranger.seen()).isEmpty();
         }
     }

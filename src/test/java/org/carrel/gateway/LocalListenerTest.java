@@ -87,7 +87,7 @@ class LocalListenerTest {
                 assertThat(ask(target + "\r\nConnection: close\r\n\r\n"))
                         .as(target)
                         .startsWith("HTTP/1.1 403 ")
-                        .contains("only the REST interface");
+                        .contains("only the REST API");
             assertThat(backend.seen()).isEmpty();
         }
     }

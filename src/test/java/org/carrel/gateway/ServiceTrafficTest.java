@@ -127,7 +127,7 @@ class ServiceTrafficTest {
             assertThat(stage.hindered().getLast().why())
                     .isInstanceOfSatisfying(
                             Hindrance.Refused.class,
-                            why -> assertThat(why.why()).contains("broke off without an answer"));
+                            why -> assertThat(why.why()).contains("failed to respond"));
             assertThat(one.connections() + two.connections()).isEqualTo(2);
         }
     }

@@ -142,7 +142,7 @@ class JoinPagesTest {
                 .with(ApiWords.CSRF_HEADER, "bar")
                 .json("{}"))));
         assertThat(url.find()).isTrue();
-        assertThat(text(ben.visit("/join?code=" + url.group(1)))).contains("what you can do");
+        assertThat(text(ben.visit("/join?code=" + url.group(1)))).contains("with your permissions");
         assertThat(join("code=" + url.group(1)).status()).isEqualTo(410);
     }
 

@@ -65,7 +65,7 @@ class ProviderPagesTest {
                 .contains("href=\"http://localhost:8080/sign-in/uni?next=%2Fusage\">University account</a>")
                 .contains("name=\"next\" value=\"/usage\"");
         assertThat(text(visitor.signIn("ada", "wrong", "/")))
-                .contains("<p class=\"alert\">Name or password is wrong</p>");
+                .contains("<p class=\"alert\">Incorrect user name or password</p>");
     }
 
     @Test

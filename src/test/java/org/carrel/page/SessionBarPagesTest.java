@@ -193,7 +193,7 @@ class SessionBarPagesTest {
         assertThat(header(page, "Retry-After")).isEqualTo("2");
         assertThat(text(page))
                 .contains("\"kind\":\"dead\"", "It closed the connection. Try again")
-                .doesNotContain("wrote the app");
+                .doesNotContain("contact the app");
     }
 
     @Test
@@ -202,7 +202,7 @@ class SessionBarPagesTest {
         Answer.Whole page = (Answer.Whole) house.pages.instead(
                 at("GET", "/").as("ada").navigation(), place, new Hindrance.Unsound("It sent nothing."));
         assertThat(page.status()).isEqualTo(502);
-        assertThat(text(page)).contains("\"kind\":\"unsound\"", "The app answered wrongly", "It sent nothing.");
+        assertThat(text(page)).contains("\"kind\":\"unsound\"", "The app sent an invalid response", "It sent nothing.");
     }
 
     @Test

@@ -67,7 +67,7 @@ class VisitorPagesTest {
         assertThat(waiting.status()).isEqualTo(200);
         assertThat(text(waiting))
                 .contains("<h1>The &lt;Show&gt;</h1>")
-                .contains("Waiting for its turn")
+                .contains("Waiting in the queue")
                 .contains("<noscript><meta http-equiv=\"refresh\" content=\"2\"></noscript>")
                 .doesNotContain("Usually")
                 .contains("<progress max=\"100\" aria-label=");
@@ -98,11 +98,11 @@ class VisitorPagesTest {
         house.agent.runsAt(old.id(), new NodeName("n2"));
         house.agent.sees(Members.silent(2, Instant.now().minusSeconds(10)));
         assertThat(text(somebody.visit("/app/plain")))
-                .contains("doesn't answer")
+                .contains("is not responding")
                 .contains("href=\"/app/plain?carrel-enter&amp;carrel-elsewhere=1\"");
         assertThat(sessions()).hasSize(1);
         house.agent.sees(Members.silent(2, Instant.now().minusSeconds(130)));
-        assertThat(text(somebody.visit("/app/plain"))).contains("Waiting for its turn");
+        assertThat(text(somebody.visit("/app/plain"))).contains("Waiting in the queue");
         assertThat(sessions()).hasSize(2);
     }
 
@@ -121,7 +121,7 @@ class VisitorPagesTest {
         try (PageHouse paths = new PageHouse(directory.resolve("paths"), Optional.empty())) {
             offer(paths);
             Visitor somebody = paths.visitor();
-            assertThat(text(somebody.visit("/app/show"))).contains("Waiting for its turn");
+            assertThat(text(somebody.visit("/app/show"))).contains("Waiting in the queue");
             Session session =
                     paths.agent.current().sessions().values().iterator().next();
             paths.agent.ready(session.id());
@@ -140,7 +140,7 @@ class VisitorPagesTest {
         Session first = only();
         house.agent.ready(first.id());
         assertThat(text(other.visit("http://" + first.id() + ".localhost:8080/")))
-                .contains("Waiting for its turn");
+                .contains("Waiting in the queue");
         assertThat(sessions()).hasSize(2).extracting(Session::owner).doesNotHaveDuplicates();
     }
 
@@ -192,10 +192,10 @@ class VisitorPagesTest {
         assertThat(header(waits, "Retry-After")).isEqualTo("2");
         assertThat(text(waits))
                 .contains("You are number 1 in line")
-                .contains("This page goes on by itself")
+                .contains("This page will continue automatically")
                 .contains("content=\"2;url=/app/show?carrel-enter\"");
         house.agent.end(sessions().getFirst().id(), new End.Idle("its visitor has left"));
-        assertThat(text(third.visit("/app/show?carrel-enter"))).contains("Waiting for its turn");
+        assertThat(text(third.visit("/app/show?carrel-enter"))).contains("Waiting in the queue");
     }
 
     @Test
@@ -226,7 +226,7 @@ class VisitorPagesTest {
     @Test
     void an_app_without_such_sites_opens_in_a_window_of_its_own() {
         Answer.Whole answer = house.whole(frame("/app/plain", "cross-site"));
-        assertThat(text(answer)).contains("target=\"_blank\"").contains("a window of its own");
+        assertThat(text(answer)).contains("target=\"_blank\"").contains("in a new window");
         assertThat(header(answer, "Set-Cookie")).isEmpty();
     }
 
@@ -238,10 +238,10 @@ class VisitorPagesTest {
         String address = "http://" + session.id() + ".localhost:8080/";
         house.agent.end(session.id(), new End.Idle("its visitor has left"));
         assertThat(text(somebody.visit(address)))
-                .contains("Nothing of it was kept")
+                .contains("None of its data was kept")
                 .contains("href=\"http://localhost:8080/app/show\"");
         house.agent.end(session.id(), new End.Failed("/srv/secret is missing", List.of("at /srv/secret")));
-        assertThat(text(somebody.visit(address))).contains("It broke off").doesNotContain("secret");
+        assertThat(text(somebody.visit(address))).contains("The app stopped unexpectedly").doesNotContain("secret");
     }
 
     /// R may end, or be stopped, while it is asked: the next look tells what became of it.

@@ -47,7 +47,7 @@ class PublishedLogsTest {
         assertThat(read(session + "/logs", "ada")).contains(SECRET);
         assertThat(read(session + "/logs", "root", "admin")).contains(SECRET);
         assertThat(read(session + "/logs", "ben")).contains("403", "tell ada").doesNotContain(SECRET);
-        assertThat(read(session + "/logs", "cyd")).contains("no such session").doesNotContain("ada");
+        assertThat(read(session + "/logs", "cyd")).contains("session not found").doesNotContain("ada");
     }
 
     @Test

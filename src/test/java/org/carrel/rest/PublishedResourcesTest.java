@@ -105,7 +105,7 @@ class PublishedResourcesTest {
         change("/permissions", "{\"groups\":[\"stats\"]}");
         change("/permissions", "{\"users\":[\"ben\"]}");
         Answer.Whole refused = change("/permissions", "{\"owners\":[\"ada\",\"zzz\"]}");
-        assertThat(ApiHouse.body(refused).get("detail").asText()).startsWith("nobody signs in as \"zzz\";");
+        assertThat(ApiHouse.body(refused).get("detail").asText()).startsWith("user not found: \"zzz\";");
         for (String senseless : List.of("{\"owners\":[]}", "{\"users\":[null]}", "{\"groups\":[null]}"))
             assertThat(change("/permissions", senseless).status()).isEqualTo(400);
         assertThat(shown().get("permissions"))

@@ -131,7 +131,7 @@ class ControlSocketTest {
             assertThat(Message.parse(asker.receive(PATIENCE).text()))
                     .isInstanceOfSatisfying(
                             Refused.class,
-                            refused -> assertThat(refused.why()).contains("99", "this one " + Message.PROTOCOL));
+                            refused -> assertThat(refused.why()).contains("99", "the running process uses version " + Message.PROTOCOL));
         }
     }
 
@@ -144,7 +144,7 @@ class ControlSocketTest {
             place.drop();
             try (PacketSocket second = PacketSocket.connect(path)) {
                 assertThat(Message.parse(ask(second).text()))
-                        .isEqualTo(new Refused("another one is taking its place just now"));
+                        .isEqualTo(new Refused("another process is already taking over from the running Carrel"));
             }
             first.send(Message.text(new Who())); // and not: ready
         }

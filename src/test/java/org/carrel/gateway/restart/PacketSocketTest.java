@@ -106,7 +106,7 @@ class PacketSocketTest {
             raw.send(10, files(one, PacketSocket.PACKET_FILES + 6));
             assertThatThrownBy(() -> receiver.receive(PATIENCE))
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("over the limit");
+                    .hasMessageContaining("exceeds the size limit");
             assertThat(Descriptors.ofTheSame(one.descriptor())).isEqualTo(1);
             receiver.close();
         }
@@ -131,7 +131,7 @@ class PacketSocketTest {
             raw.send(3);
             assertThatThrownBy(() -> receiver.receive(PATIENCE))
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("over the limit");
+                    .hasMessageContaining("exceeds the size limit");
             assertThat(Descriptors.ofTheSame(one.descriptor())).isEqualTo(1);
             assertThat(receiver.receive(PATIENCE).text()).as("the next one").isEqualTo("xxx");
             receiver.close();

@@ -59,7 +59,7 @@ class ListenerCertificateTest {
             Files.writeString(files.key(), "gone wrong");
             Await.until("the fault is told", () -> certificate.problem().isPresent());
             assertThat(certificate.problem().orElseThrow())
-                    .contains("the certificate in use stays", files.key().toString());
+                    .contains("the current certificate stays in use", files.key().toString());
             assertThat(certificate.context()).isSameAs(before);
             second.replace(files);
             Await.until("the mended pair is in use", () -> certificate.context() != before);
@@ -83,7 +83,7 @@ class ListenerCertificateTest {
         PemFiles soon = PemFiles.make(directory, "soon", "-keyalg", "EC", "-validity", "10");
         try (ListenerCertificate certificate =
                 ListenerCertificate.open(soon.certificate(), soon.key(), InstantSource.system())) {
-            assertThat(certificate.problem().orElseThrow()).contains("ends at", "renew it");
+            assertThat(certificate.problem().orElseThrow()).contains("expires at", "renew the certificate");
         }
     }
 
