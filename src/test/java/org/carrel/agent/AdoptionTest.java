@@ -148,7 +148,7 @@ class AdoptionTest {
                 case "before intent" -> assertThat(agent.current().session(id)).isEmpty();
                 case "after intent" ->
                     assertThat(endOf(agent, id).sentence())
-                            .isEqualTo("the agent stopped while starting it; start it again");
+                            .isEqualTo("Carrel stopped while the session was starting; start the session again");
                 default -> {
                     assertThat(ran).isEqualTo(1);
                     AgentBench.await(agent, id, "ready");

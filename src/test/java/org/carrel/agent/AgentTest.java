@@ -208,7 +208,7 @@ class AgentTest {
         try (Agent agent = bench.open()) {
             assertThat(bench.begin(agent, "ada", "nothing"))
                     .isInstanceOfSatisfying(
-                            Begun.Impossible.class, no -> assertThat(no.why()).contains("no app nothing"));
+                            Begun.Impossible.class, no -> assertThat(no.why()).contains("app nothing was not found"));
         }
     }
 
@@ -258,7 +258,7 @@ class AgentTest {
             Session session = AgentBench.await(
                     agent, bench.granted(agent, "ada", "broken").id(), "ended");
             End.Failed end = (End.Failed) ((Ended) session.state()).end();
-            assertThat(end.cause()).isEqualTo("the program ended with status 3 before it answered");
+            assertThat(end.cause()).isEqualTo("the process exited with status 3 before the app was ready");
             assertThat(end.lastLines()).contains("Error: no such package");
             assertThat(agent.current().nodes().getFirst().committed()).isEqualTo(Resources.NONE);
         }
@@ -285,9 +285,9 @@ class AgentTest {
             SessionId mute = bench.granted(agent, "ada", "mute").id();
             SessionId deaf = bench.granted(agent, "ada", "deaf").id();
             SessionId sick = bench.granted(agent, "ada", "sick").id();
-            assertThat(endOf(agent, sick).sentence()).isEqualTo("not ready in 5 s: it answered with status 500");
-            assertThat(endOf(agent, deaf).sentence()).startsWith("not ready in 5 s: ");
-            assertThat(endOf(agent, mute).sentence()).contains("did not answer");
+            assertThat(endOf(agent, sick).sentence()).isEqualTo("the app was not ready within 5 s: the app responded with HTTP status 500");
+            assertThat(endOf(agent, deaf).sentence()).startsWith("the app was not ready within 5 s: ");
+            assertThat(endOf(agent, mute).sentence()).contains("did not respond");
             assertThat(bench.machine.running).hasValue(0);
         }
     }
@@ -300,7 +300,7 @@ class AgentTest {
         try (Agent agent = bench.open()) {
             assertThat(bench.ready(agent, "ada", "honest").state()).isInstanceOf(Ready.class);
             assertThat(endOf(agent, bench.granted(agent, "ada", "squat").id()).sentence())
-                    .contains("is held by another program");
+                    .contains("is in use by another process");
         }
     }
 
@@ -456,7 +456,7 @@ class AgentTest {
     void two_agents_never_share_a_directory() throws Exception {
         try (Agent agent = bench.open()) {
             assertThat(agent.current().nodes()).hasSize(1);
-            assertThatThrownBy(bench::open).isInstanceOf(IOException.class).hasMessageContaining("another carrel");
+            assertThatThrownBy(bench::open).isInstanceOf(IOException.class).hasMessageContaining("another Carrel");
         }
     }
 

@@ -63,7 +63,7 @@ class AgentUnderLoadTest {
                     case Begun.Granted(var session) -> note(ids, session);
                     case Begun.Existing(var session) -> note(ids, session);
                     case Begun.Full(var shortage, var retryAfter) -> {
-                        assertThat(shortage).startsWith("n1 is full: all 12 places for sessions are taken");
+                        assertThat(shortage).startsWith("n1 is full: all 12 session slots are in use");
                         assertThat(retryAfter).isPositive();
                     }
                     case Begun.Waiting waiting -> throw new AssertionError("an agent lets nobody wait");
@@ -112,7 +112,7 @@ class AgentUnderLoadTest {
             Files.createFile(journal);
             Session session =
                     AgentBench.await(agent, bench.granted(agent, "ada", "desk").id(), "ended");
-            assertThat(((Ended) session.state()).end().sentence()).contains("record could not be written");
+            assertThat(((Ended) session.state()).end().sentence()).contains("could not write the session record");
             assertThat(bench.machine.launches).hasValue(0);
             Files.delete(journal);
             Files.move(aside, journal);
@@ -146,14 +146,14 @@ class AgentUnderLoadTest {
             AgentBench.await(
                     agent,
                     view -> view.sample(session.id())
-                            .filter(sample -> sample.verdict().reason().equals("it is working"))
+                            .filter(sample -> sample.verdict().reason().equals("the session is busy"))
                             .isPresent());
             bench.kind.working = false;
             bench.pushed.set(Duration.ofHours(2));
             Session ended = AgentBench.await(agent, session.id(), "ended");
             assertThat(((Ended) ended.state()).end())
                     .isInstanceOfSatisfying(
-                            End.Idle.class, idle -> assertThat(idle.why()).startsWith("nobody has used it for 2 h"));
+                            End.Idle.class, idle -> assertThat(idle.why()).startsWith("the session has been idle for 2 h"));
         }
     }
 

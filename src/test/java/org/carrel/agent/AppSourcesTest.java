@@ -124,7 +124,7 @@ class AppSourcesTest {
             Await.until("it is told", PATIENCE, () -> !appSources.present().isEmpty());
             assertThat(appSources.present().getFirst().what())
                     .isEqualTo(
-                            "show still runs from its former files: its files can't be fetched: Error: no network here");
+                            "show is still running from its previous files: could not download the app's files: Error: no network here");
             assertThat(directory(appSources)).contains(former);
             assertThat(obstacle(appSources, "show")).isEmpty();
             deploy(appSources, 2);
@@ -162,7 +162,7 @@ class AppSourcesTest {
 
     private static boolean isBeingFetched(AppSources appSources, String app) {
         return obstacle(appSources, app)
-                .filter(why -> why.startsWith("its files are being fetched"))
+                .filter(why -> why.startsWith("downloading the app's files"))
                 .isPresent();
     }
 

@@ -39,7 +39,7 @@ class IdleSessionsTest {
                 Session usual = bench.ready(agent, "ben", "desk");
                 awaitWrittenDown(bench, ofGroup);
                 bench.pushed.set(Duration.ofMinutes(30));
-                assertThat(reason(agent, ofGroup)).startsWith("nobody has used it for 30 min");
+                assertThat(reason(agent, ofGroup)).startsWith("the session has been idle for 30 min");
                 assertThat(agent.current()
                                 .session(usual.id())
                                 .orElseThrow()
@@ -65,7 +65,7 @@ class IdleSessionsTest {
             try (Agent agent = bench.open()) {
                 awaitVerdict(agent, session, " 1 h 30 min ago");
                 bench.pushed.set(Duration.ofHours(9).plusMinutes(31));
-                assertThat(reason(agent, session)).startsWith("nobody has used it for 2 h");
+                assertThat(reason(agent, session)).startsWith("the session has been idle for 2 h");
             }
         }
     }
@@ -98,12 +98,12 @@ class IdleSessionsTest {
                     for (int samples = 0; samples < 2; samples++) awaitComputingAnew(agent, session);
                 }
                 Files.createFile(enough);
-                awaitVerdict(agent, session, "it worked just now");
+                awaitVerdict(agent, session, "the session was last busy just now");
                 Await.until("it is stopped", () -> {
                     bench.pushed.updateAndGet(it -> it.plusMinutes(1));
                     return !(agent.current().session(session.id()).orElseThrow().state() instanceof Ready);
                 });
-                assertThat(reason(agent, session)).startsWith("nobody has used it for");
+                assertThat(reason(agent, session)).startsWith("the session has been idle for");
             }
         }
     }
@@ -114,7 +114,7 @@ class IdleSessionsTest {
                 agent,
                 view -> !view.sample(session.id()).equals(before)
                         && view.sample(session.id())
-                                .filter(sample -> sample.verdict().reason().startsWith("it is computing"))
+                                .filter(sample -> sample.verdict().reason().startsWith("the session is using"))
                                 .isPresent());
     }
 

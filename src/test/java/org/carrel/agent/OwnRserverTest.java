@@ -117,7 +117,7 @@ class OwnRserverTest {
                 () -> agent.current()
                         .sample(id)
                         .map(Sample::verdict)
-                        .filter(verdict -> verdict.toString().contains("it is working"))
+                        .filter(verdict -> verdict.toString().contains("the session is busy"))
                         .isPresent());
     }
 

@@ -76,7 +76,7 @@ class RealFailuresTest {
         bench.app("desk", new ShinyDriver(false), Optional.of(shinyApp("stop('the data are not there')")), PATIENT);
         try (Agent agent = bench.open()) {
             End.Failed end = bench.failure(agent, "ada", "desk");
-            assertThat(end.cause()).isEqualTo("the program ended with status 1 before it answered");
+            assertThat(end.cause()).isEqualTo("the process exited with status 1 before the app was ready");
             assertThat(end.lastLines()).anyMatch(line -> line.contains("the data are not there"));
         }
     }
@@ -93,7 +93,7 @@ class RealFailuresTest {
                 "echo reading all the data; sleep 60; : {socket}");
         try (Agent agent = bench.open()) {
             End.Failed end = bench.failure(agent, "ada", "mute");
-            assertThat(end.cause()).isEqualTo("not ready in 6 s: nothing listened");
+            assertThat(end.cause()).isEqualTo("the app was not ready within 6 s: the app is not listening for connections");
             assertThat(end.lastLines()).containsExactly("reading all the data");
         }
     }
@@ -102,7 +102,7 @@ class RealFailuresTest {
     void nobody_on_the_port_of_an_app_is_no_stranger() throws Exception {
         bench.app("deaf", new WebDriver(false), Optional.empty(), SHORT, "sh", "-c", "sleep 60; : {port}");
         try (Agent agent = bench.open()) {
-            assertThat(bench.failure(agent, "ada", "deaf").cause()).isEqualTo("not ready in 6 s: nothing listened");
+            assertThat(bench.failure(agent, "ada", "deaf").cause()).isEqualTo("the app was not ready within 6 s: the app is not listening for connections");
         }
     }
 
@@ -114,7 +114,7 @@ class RealFailuresTest {
             bench.app("dies", thief, Optional.empty(), PATIENT, "perl", "-e", bind, "{port}");
             try (Agent agent = bench.open()) {
                 End.Failed end = bench.failure(agent, "ada", "dies");
-                assertThat(end.cause()).startsWith("the program ended with status ");
+                assertThat(end.cause()).startsWith("the process exited with status ");
                 assertThat(end.lastLines()).anyMatch(line -> line.contains("Address already in use"));
             }
         }
@@ -126,7 +126,7 @@ class RealFailuresTest {
             bench.app("waits", thief, Optional.empty(), SHORT, "sh", "-c", "echo no port yet; sleep 60; : {port}");
             try (Agent agent = bench.open()) {
                 End.Failed end = bench.failure(agent, "ada", "waits");
-                assertThat(end.cause()).contains("the port ", " is held by another program");
+                assertThat(end.cause()).contains("port ", " is in use by another process");
                 assertThat(end.lastLines()).containsExactly("no port yet");
             }
         }
@@ -140,7 +140,7 @@ class RealFailuresTest {
         try (Agent agent = bench.open()) {
             assertThat(bench.begin(agent, "ada", "desk"))
                     .isEqualTo(new Begun.Impossible("wrong directory: " + empty
-                            + " holds neither app.R, nor ui.R and server.R, nor an R Markdown document"
+                            + " contains neither app.R, nor ui.R and server.R, nor an R Markdown document"
                             + " with runtime: shiny in its header"));
             bench.noObstacle("lost");
             assertThat(bench.failure(agent, "ada", "lost").cause()).contains(root.resolve("lost") + "");
@@ -199,8 +199,8 @@ class RealFailuresTest {
                 disk.fill();
                 assertThat(small.begin(agent, "ben", "serve"))
                         .isEqualTo(
-                                new Begun.Impossible("the disk of n1 is full: 0 MiB are left and 1 MiB are kept free;"
-                                        + " make room below " + disk.at().resolve("state/agent")));
+                                new Begun.Impossible("the disk of n1 is full: 0 MiB is free and at least 1 MiB is required;"
+                                        + " free up space in " + disk.at().resolve("state/agent")));
                 assertThat(small.begin(agent, "ada", "serve")).isInstanceOf(Begun.Existing.class);
                 assertThat(ReadinessProbe.ask("GET", RealBench.endpoint(running), "/", List.of()))
                         .isEqualTo(200);
@@ -273,8 +273,8 @@ class RealFailuresTest {
             try (Agent agent = small.open()) {
                 disk.fill();
                 assertThat(small.failure(agent, "ada", "serve").cause())
-                        .startsWith("the disk of n1 can't be written: ")
-                        .endsWith("tell its administrator");
+                        .startsWith("could not write to the disk of n1: ")
+                        .endsWith("contact an administrator");
                 assertThat(small.run).isEmptyDirectory();
                 assertThat(small.begin(agent, "ada", "serve")).isInstanceOf(Begun.Impossible.class);
 

@@ -70,7 +70,7 @@ class SourceFetcherTest {
         Path target = target("0a");
         assertThat(fetch(target, digest(), "sh", "-c", "cat app.txt > made")).isEmpty();
         assertThat(target.resolve("made")).hasContent("first");
-        assertThat(told).first().isEqualTo("its files are being fetched");
+        assertThat(told).first().isEqualTo("downloading the app's files");
     }
 
     /// As programs that pip installs do, and those of renv.

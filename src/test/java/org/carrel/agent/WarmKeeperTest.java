@@ -277,7 +277,7 @@ class WarmKeeperTest {
         try (Agent agent = open(AgentParts.Failpoint.NONE)) {
             Set<SessionId> before = awaitWarm(agent, 2);
             bench.apps.computeIfPresent(
-                    DESK, (_, entry) -> new AppCatalog.Entry(entry.app(), Optional.of("its files are being fetched")));
+                    DESK, (_, entry) -> new AppCatalog.Entry(entry.app(), Optional.of("downloading the app's files")));
             SessionId other = addOther(agent);
             assertThat(ready(agent.current())).containsAll(before).contains(other);
         }
@@ -314,7 +314,7 @@ class WarmKeeperTest {
                     AgentBench.PATIENCE,
                     () -> !agent.troubles().present().isEmpty());
             assertThat(agent.troubles().present().getFirst().what())
-                    .contains("the files in its directory keep changing");
+                    .contains("the files in the app's directory keep changing");
             assertThat(starts.get()).as("two at a time").isLessThanOrEqualTo(8);
         }
     }

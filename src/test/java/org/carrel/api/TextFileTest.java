@@ -35,7 +35,7 @@ class TextFileTest {
     @Test
     void another_encoding_is_refused_with_file_line_and_remedy() throws IOException {
         refused(file("# list\r\nname=Büro\r\n", Charset.forName("windows-1252")))
-                .hasMessage(directory + "/file:2: is not text in UTF-8; save the file as UTF-8");
+                .hasMessage(directory + "/file:2: is not valid UTF-8; save the file as UTF-8");
     }
 
     @Test
@@ -65,7 +65,7 @@ class TextFileTest {
 
     @Test
     void a_directory_is_refused_by_its_name() {
-        refused(directory).hasMessage(directory + ": is a directory; name a file in it");
+        refused(directory).hasMessage(directory + ": is a directory; specify a file");
     }
 
     @Test

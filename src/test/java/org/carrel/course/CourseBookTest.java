@@ -83,6 +83,6 @@ class CourseBookTest {
         book.learn(IntStream.range(0, CourseBook.MOST)
                 .mapToObj(i -> new SharedCourses.Revision("c" + i, i, CourseRequest.of(BIOLOGY)))
                 .toList());
-        assertThatThrownBy(() -> book.put(STATISTICS)).hasMessageContaining("delete one that is over");
+        assertThatThrownBy(() -> book.put(STATISTICS)).hasMessageContaining("delete a course that has ended");
     }
 }

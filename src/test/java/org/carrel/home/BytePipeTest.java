@@ -45,6 +45,6 @@ class BytePipeTest {
         pipe.close();
         assertThat(pipe.read(10, Duration.ZERO)).contains(new byte[] {7});
         assertThat(pipe.read(10, Duration.ZERO)).isEmpty();
-        assertThatThrownBy(() -> pipe.output().write(8)).hasMessageContaining("ended");
+        assertThatThrownBy(() -> pipe.output().write(8)).hasMessageContaining("closed the transfer");
     }
 }

@@ -46,7 +46,7 @@ class LocalHomesTest {
         open(N1, false).learn(HomeLocations.EMPTY.with(ADA, new HomeLocations.Entry(N2, 3)));
         LocalHomes again = open(N1, false);
         assertThat(again.of(NOTEBOOK)).isEqualTo(new HomeLocation.Local(Optional.of(N2)));
-        assertThat(again.obstacle(NOTEBOOK).orElseThrow()).contains("the files of ada are on n2");
+        assertThat(again.obstacle(NOTEBOOK).orElseThrow()).contains("the home directory of ada is on n2");
         assertThat(again.obstacle(PLOT)).isEmpty();
     }
 
@@ -84,7 +84,7 @@ class LocalHomesTest {
         homes.began(NOTEBOOK);
         assertThat(homes.close(ADA, N2)).isTrue();
         assertThat(homes.close(ADA, N2)).isFalse();
-        assertThat(homes.obstacle(NOTEBOOK).orElseThrow()).contains("on their way to n2");
+        assertThat(homes.obstacle(NOTEBOOK).orElseThrow()).contains("being moved to n2");
         assertThat(homes.obstacle(PLOT)).isEmpty();
         homes.reopen(ADA);
         assertThat(homes.obstacle(NOTEBOOK)).isEmpty();

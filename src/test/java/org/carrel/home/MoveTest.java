@@ -131,7 +131,7 @@ class MoveTest {
         assertThat(n2.home().resolve("run.sh").toFile().canExecute()).isTrue();
         assertThat(n1.homes.book()).isEqualTo(n2.homes.book());
         assertThat(n1.homes.book().of(ADA)).contains(n2.name);
-        assertThat(n1.homes.obstacle(NOTEBOOK).orElseThrow()).contains("are on n2");
+        assertThat(n1.homes.obstacle(NOTEBOOK).orElseThrow()).contains("is on n2");
         // nothing is deleted anywhere
         assertThat(n1.home()).doesNotExist();
         assertThat(aside(n1).resolve("a directory/ü/big")).hasBinaryContent(big);
@@ -175,7 +175,7 @@ class MoveTest {
             return new HomeDesk.Piece(spoilt, piece.sum());
         });
         n2.desk.fetch(ADA, true);
-        assertThat(end(n2).why()).contains("not what was sent");
+        assertThat(end(n2).why()).contains("does not match what was sent");
         assertThat(n2.home().resolve("of before")).hasContent("kept");
         assertThat(n1.home().resolve("big")).hasSize(4L * HomeDesk.PIECE);
         try (Stream<Path> left = Files.list(n2.homesDirectory)) {

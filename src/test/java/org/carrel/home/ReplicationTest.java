@@ -189,7 +189,7 @@ class ReplicationTest {
         assertThat(second.replicas.restore(ADA))
                 .as("its machine answers")
                 .isInstanceOfSatisfying(
-                        Answer.Refused.class, no -> assertThat(no.why()).contains("which answers"));
+                        Answer.Refused.class, no -> assertThat(no.why()).contains("which is reachable"));
 
         // written too late to be copied
         Files.writeString(n1.home().resolve("note"), "written just before the end");
@@ -364,8 +364,8 @@ class ReplicationTest {
         assertThat(n1.replicator.present())
                 .singleElement()
                 .satisfies(trouble -> assertThat(trouble.what())
-                        .isEqualTo("the files of ada were not copied to a second machine: no other machine that"
-                                + " keeps copies answers"));
+                        .isEqualTo("could not replicate the files of ada to a second node: no other node that"
+                                + " stores replicas is responding"));
     }
 
     @Test

@@ -119,8 +119,8 @@ class LedgerMonthTest {
                 assertThat(late.attempt()).isFalse();
                 assertThat(late.trouble())
                         .hasValueSatisfying(why -> assertThat(why)
-                                .contains("can't be written")
-                                .contains(late.behind() + " rows wait on this machine"));
+                                .contains("could not write to the ledger database")
+                                .contains(late.behind() + " rows are waiting on this node"));
                 postgres.startAgain();
                 for (SimulatedNode node : nodes) central(node, server).copy();
                 assertThat(late.attempt()).isTrue();

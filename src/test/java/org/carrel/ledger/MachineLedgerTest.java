@@ -162,6 +162,6 @@ class MachineLedgerTest {
         Files.writeString(directory.resolve("n1"), "no directory");
         assertThatIOException()
                 .isThrownBy(() -> ledger.endedThisMonth("rstudio", NOW))
-                .withMessageContaining("nobody knows what the month has cost");
+                .withMessageContaining("this month's cost is unknown");
     }
 }

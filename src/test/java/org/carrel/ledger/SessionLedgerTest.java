@@ -115,7 +115,7 @@ class SessionLedgerTest {
                     () -> FakeAgent.NOW);
             ledger.look(agent.current());
             assertThat(books.trouble())
-                    .hasValueSatisfying(why -> assertThat(why).contains("SQLiteConfig", "install it again"));
+                    .hasValueSatisfying(why -> assertThat(why).contains("SQLiteConfig", "reinstall"));
         }
     }
 }

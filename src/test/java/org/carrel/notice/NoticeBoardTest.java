@@ -101,6 +101,6 @@ class NoticeBoardTest {
     void nothing_is_announced_where_nobody_would_hear_it() {
         NoticeBoard unheard = NoticeBoard.open(directory.resolve("notice"), List::of, () -> false, () -> now);
         assertThatThrownBy(() -> unheard.announce(Optional.of(always("x"))))
-                .hasMessageContaining("announce it on one that does");
+                .hasMessageContaining("post the announcement on a node that does");
     }
 }

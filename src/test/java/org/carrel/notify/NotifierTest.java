@@ -41,7 +41,7 @@ class NotifierTest {
             agent.sees(Members.silent(2, FakeAgent.NOW));
             Await.until("it is told", () -> posted.size() == 2);
             assertThat(posted.getLast())
-                    .contains("\"text\":\"Carrel: n2 hasn't answered since 2026-11-22T10:00:00Z.")
+                    .contains("\"text\":\"Carrel: n2 has not responded since 2026-11-22T10:00:00Z.")
                     .contains("carrel forget n2")
                     .contains("\"event\":\"node-silent\"");
         } finally {

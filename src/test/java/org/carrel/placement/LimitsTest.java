@@ -79,7 +79,7 @@ class LimitsTest {
                     .isInstanceOfSatisfying(
                             Begun.Limited.class,
                             no -> assertThat(no.excess().sentence())
-                                    .startsWith("you may have 1 session at once, and have 1; end one of them"));
+                                    .startsWith("you can run 1 session at a time and already have 1; stop a session"));
             lab.nodes.forEach(node -> node.end(first.id()));
             lab.gossip();
             // what was permitted is given back a moment after its end
@@ -107,8 +107,8 @@ class LimitsTest {
                             QuotaExceeded.Time.class,
                             time -> assertThat(time.again()).isEqualTo(PlaceLab.WEEK_ENDS));
             assertThat(no.excess().sentence())
-                    .isEqualTo("your time is used up for this week: 10 h 5 min of 10 h; it begins anew on Monday, or"
-                            + " ask an administrator for more");
+                    .isEqualTo("you have used up your weekly time quota: 10 h 5 min of 10 h; wait until it resets on Monday, or"
+                            + " ask an administrator for more time");
             Grant grant = new Grant(
                     "g1",
                     new UserId("ada"),
@@ -178,7 +178,7 @@ class LimitsTest {
                 if (asked.placements.start(start("u" + node.name, "a", "r" + node.name, false))
                         instanceof Begun.Full no) {
                     assertThat(no.shortage())
-                            .isEqualTo(node.name + ", which counts the sessions that are limited, doesn't answer;"
+                            .isEqualTo(node.name + ", the server that enforces session limits, is not responding;"
                                     + " try again in a moment");
                     bursar = node;
                     break;

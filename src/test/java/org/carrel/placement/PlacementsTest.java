@@ -50,7 +50,7 @@ class PlacementsTest {
             assertThat(lab.node(1).placements.start(now("ada", "r")))
                     .isInstanceOfSatisfying(
                             Begun.Impossible.class,
-                            why -> assertThat(why.why()).contains("ask one with the role gateway"));
+                            why -> assertThat(why.why()).contains("a node with the gateway role"));
             assertThat(lab.live()).isEmpty();
             lab.node(1).gateway = true;
             begun(lab.node(1).placements.start(now("ada", "r")));
@@ -103,7 +103,7 @@ class PlacementsTest {
             lab.gossip();
             Begun answer = lab.node(2).placements.start(now("ben", "b"));
             assertThat(answer).isInstanceOf(Begun.Full.class);
-            assertThat(((Begun.Full) answer).shortage()).contains("n1 has all 1 places taken");
+            assertThat(((Begun.Full) answer).shortage()).contains("n1 has all 1 session slots in use");
             lab.node(1).end(first.id());
             Await.until("it is over", () -> lab.node(2).placements.size() == 0);
             assertThat(lab.live()).isEmpty();
@@ -177,7 +177,7 @@ class PlacementsTest {
                     .isEqualTo(new PlacementStage.HolderSilent(List.of(new NodeName("n2"))));
             assertThat(lab.node(1).live()).isEmpty();
             Begun.Full refused = (Begun.Full) lab.node(1).placements.start(now("ada", "c"));
-            assertThat(refused.shortage()).contains("n2 may have this session");
+            assertThat(refused.shortage()).contains("n2 may be running this session");
             SessionRequest elsewhere = new SessionRequest(key("ada"), new RequestId("b"), Optional.empty(), true, true);
             assertThat(begun(lab.node(1).placements.start(elsewhere)).node().value())
                     .isEqualTo("n1");
@@ -247,7 +247,7 @@ class PlacementsTest {
                     .start(new SessionRequest(
                             key("cleo"), new RequestId("c"), Optional.of(new NodeName("n9")), false, false));
             assertThat(nowhere).isInstanceOf(Begun.Impossible.class);
-            assertThat(((Begun.Impossible) nowhere).why()).contains("is not the machine that was chosen");
+            assertThat(((Begun.Impossible) nowhere).why()).contains("is not the selected server");
         }
     }
 
@@ -341,7 +341,7 @@ class PlacementsTest {
         try (PlaceLab lab = new PlaceLab(10, 10, 10)) {
             lab.apps = List.of(PlaceLab.APP.needing(Map.of("gpu", "yes")));
             Begun nowhere = lab.node(1).placements.start(now("ada", "a"));
-            assertThat(((Begun.Impossible) nowhere).why()).contains("n1 is not gpu=yes");
+            assertThat(((Begun.Impossible) nowhere).why()).contains("n1 does not have the label gpu=yes");
             lab.node(3).labels = Map.of("gpu", "yes");
             lab.gossip();
             assertThat(begun(lab.node(1).placements.start(now("ada", "b")))

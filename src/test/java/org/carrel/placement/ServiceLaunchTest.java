@@ -43,7 +43,7 @@ class ServiceLaunchTest {
     @Test
     void it_starts_on_the_least_busy_and_twice_nowhere() throws Exception {
         List<Step> first = launch(2);
-        assertThat(first.getLast()).isEqualTo(new Step(What.DONE, Optional.empty(), "copies of site: 2"));
+        assertThat(first.getLast()).isEqualTo(new Step(What.DONE, Optional.empty(), "replicas of site: 2"));
         assertThat(nodes.running()).containsExactlyInAnyOrder("n1", "n2");
         assertThat(launch(2)).extracting(Step::what).containsExactly(What.DONE);
         launch(3);
@@ -56,10 +56,10 @@ class ServiceLaunchTest {
 
     @Test
     void where_it_cannot_start_the_next_machine_is_tried_and_the_reason_shown() throws Exception {
-        nodes.failing.put(node("n1"), "its install command ended with status 7");
+        nodes.failing.put(node("n1"), "the install command exited with status 7");
         List<Step> steps = launch(2);
         assertThat(steps)
-                .contains(new Step(What.FAILED, Optional.of(node("n1")), "its install command ended with status 7"));
+                .contains(new Step(What.FAILED, Optional.of(node("n1")), "the install command exited with status 7"));
         assertThat(steps.getLast().what()).isEqualTo(What.DONE);
         assertThat(nodes.running()).containsExactlyInAnyOrder("n2", "n3");
     }
@@ -83,7 +83,7 @@ class ServiceLaunchTest {
         assertThat(steps.getLast().what()).isEqualTo(What.DONE);
         assertThat(launch(0).getLast())
                 .isEqualTo(new Step(
-                        What.SHORT, Optional.empty(), "copies of site: 0 of 0; not counted, as it doesn't answer: n1"));
+                        What.SHORT, Optional.empty(), "replicas of site: 0 of 0; unreachable nodes were not counted: n1"));
     }
 
     @Test
@@ -91,7 +91,7 @@ class ServiceLaunchTest {
         nodes.draining = Set.of(node("n3"));
         List<Step> steps = launch(9);
         assertThat(steps.getLast().what()).isEqualTo(What.SHORT);
-        assertThat(steps.getLast().text()).isEqualTo("copies of site: 2 of 9; n3 is being drained");
+        assertThat(steps.getLast().text()).isEqualTo("replicas of site: 2 of 9; n3 is being drained");
     }
 
     private List<Step> launch(int copies) throws InterruptedException {

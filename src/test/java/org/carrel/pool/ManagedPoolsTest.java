@@ -65,7 +65,7 @@ class ManagedPoolsTest {
             house.get("ada");
             house.get("ben");
             assertThat(house.want(house.pools(), "cleo"))
-                    .isEqualTo(new Wanted.Waiting(1, "all 2 machines of the pool are in use"));
+                    .isEqualTo(new Wanted.Waiting(1, "all 2 machines in the pool are in use"));
             assertThat(house.want(house.pools(), "dan"))
                     .isInstanceOfSatisfying(
                             Wanted.Waiting.class,
@@ -331,7 +331,7 @@ class ManagedPoolsTest {
             house.ec2.fate(Fate.DIES_WHEN_READY);
             house.pass(Duration.ofMinutes(45));
             assertThat(house.ec2.instances()).hasSizeBetween(5, 10);
-            house.until("it is said why", LONG, () -> house.plan().contains("never got ready; the next is tried in"));
+            house.until("it is said why", LONG, () -> house.plan().contains("never got ready; the next attempt is in"));
             house.ec2.fate(Fate.BOOTS);
             house.until("a good one is found out", Duration.ofHours(1), () -> house.count("ready") == 1);
             assertThat(house.ec2.running()).hasSize(1);
@@ -373,7 +373,7 @@ class ManagedPoolsTest {
             house.until(
                     "only the used one is left", LONG, () -> house.ec2.running().equals(List.of(house.machine(ada))));
             assertThat(house.want(house.pools(), "ben"))
-                    .isEqualTo(new Wanted.Waiting(1, "no machine of this pool is given out any more"));
+                    .isEqualTo(new Wanted.Waiting(1, "this pool is no longer assigning machines"));
             assertThat(PoolHouse.id(house.get("ada"))).isEqualTo(PoolHouse.id(ada));
             house.pools().retire(PoolHouse.POOL, ada.number(), false);
             house.pass(Duration.ofMinutes(1));

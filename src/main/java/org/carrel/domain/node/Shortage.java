@@ -20,11 +20,11 @@ final class Shortage {
         if (load.live() >= capacity.sessions())
             missing.add("all " + capacity.sessions() + " session slots are in use");
         if (demand.memoryBytes() > free.memoryBytes())
-            missing.add(memory(demand.memoryBytes()) + " of memory is needed, but only " + memory(free.memoryBytes()) + " of " + memory(capacity.total().memoryBytes()) + " is free");
+            missing.add("the session needs " + memory(demand.memoryBytes()) + " of memory (" + memory(free.memoryBytes()) + " of " + memory(capacity.total().memoryBytes()) + " free)");
         if (demand.cpuMillis() > free.cpuMillis())
-            missing.add(cores(demand.cpuMillis()) + " of CPU is needed, but only " + cores(free.cpuMillis()) + " of " + cores(capacity.total().cpuMillis()) + " is free");
+            missing.add("the session needs " + cores(demand.cpuMillis()) + " (" + cores(free.cpuMillis()) + " of " + cores(capacity.total().cpuMillis()) + " free)");
         if (demand.gpus() > free.gpus())
-            missing.add(gpus(demand.gpus()) + " needed, but only " + free.gpus() + " of " + capacity.total().gpus() + (free.gpus() == 1 ? " is free" : " are free"));
+            missing.add("the session needs " + gpus(demand.gpus()) + " (" + free.gpus() + " of " + capacity.total().gpus() + " free)");
         return Optional.of(rules.node() + " is full: " + String.join("; ", missing)
                 + ". Stop a session that is no longer needed, or try again later");
     }
@@ -46,7 +46,7 @@ final class Shortage {
     }
 
     private static String gpus(int count) {
-        return count + (count == 1 ? " GPU is" : " GPUs are");
+        return count + (count == 1 ? " GPU" : " GPUs");
     }
 
     private static String memory(long bytes) {

@@ -87,13 +87,13 @@ class ChoicesTest {
     void who_may_not_take_an_option_hears_the_same_as_of_one_that_is_not_there() {
         Selection large = Selection.parse("size=large");
         assertThat(CHOICES.of(in("analysts")).objection(large)).isEmpty();
-        assertThat(CHOICES.of(in("students")).objection(large)).contains("size can't be large; it can be small");
+        assertThat(CHOICES.of(in("students")).objection(large)).contains("size cannot be large; valid options: small");
         assertThat(CHOICES.of(in("students")).objection(Selection.parse("size=huge")))
-                .contains("size can't be huge; it can be small");
+                .contains("size cannot be huge; valid options: small");
         assertThat(CHOICES.objection(Selection.parse("colour=red")))
-                .contains("there is no choice colour here; there is size, data-set");
+                .contains("this app has no choice named colour; available choices: size, data-set");
         assertThatThrownBy(() -> APP.chosen(Selection.parse("size=huge")))
-                .hasMessage("size can't be huge; it can be small, large");
+                .hasMessage("size cannot be huge; valid options: small, large");
     }
 
     @Test

@@ -22,7 +22,7 @@ class IdleDecisionTest {
         assertThat(IdleDecision.judgeLeft(true, Optional.of(Duration.ofSeconds(59)), TWO_HOURS, computing))
                 .isEmpty();
         assertThat(IdleDecision.judgeLeft(true, Optional.of(Duration.ofMinutes(1)), TWO_HOURS, computing))
-                .contains(new Stop("its visitor has left"));
+                .contains(new Stop("the visitor left"));
         UseSignals open = new UseSignals(Duration.ofHours(1), Duration.ofMinutes(50), 1, false, 0);
         assertThat(IdleDecision.judgeLeft(true, Optional.of(Duration.ZERO), TWO_HOURS, open))
                 .as("somebody reads")
@@ -33,7 +33,7 @@ class IdleDecisionTest {
     void a_visitor_who_never_came_has_left_and_one_whose_pages_cannot_be_seen_has_not() {
         Duration age = Duration.ofMinutes(1);
         assertThat(IdleDecision.judgeLeft(false, Optional.empty(), TWO_HOURS, new UseSignals(age, age, 0, false, 0)))
-                .contains(new Stop("its visitor didn't wait for it"));
+                .contains(new Stop("the visitor never opened the session"));
         UseSignals reads = new UseSignals(Duration.ofMinutes(9), Duration.ofMinutes(9), 0, false, 0);
         assertThat(IdleDecision.judgeLeft(true, Optional.empty(), TWO_HOURS, reads))
                 .isEmpty();
@@ -43,27 +43,27 @@ class IdleDecisionTest {
     @ParameterizedTest(name = "{0}: {10}")
     @CsvSource(delimiter = '|', textBlock = """
             # verdict | after | warning | max life | age | since input | since busy | pages | working | cpu | left | reason
-            keep | PT2H | PT5M |      | PT3H  | PT3S    | PT3H | 1 | false | 0    | PT1H59M57S | it was used just now
-            keep | PT2H | PT5M |      | PT3H  | PT40M   | PT3H | 1 | false | 0    | PT1H20M    | it was used 40 min ago
-            keep | PT2H | PT5M |      | PT10M | PT10M   | PT10M| 0 | false | 0    | PT1H50M    | it was used 10 min ago
-            keep | PT2H | PT5M |      | PT10M | PT20M   | PT10M| 0 | false | 0    | PT1H50M    | it started 10 min ago
-            keep | PT2H | PT5M |      | PT9H  | PT9H    | PT30S| 0 | false | 1    | PT1H59M30S | it worked 30 s ago
-            keep | PT2H | PT5M |      | PT9H  | PT9H    | PT0S | 0 | true  | 0    |            | it is working
-            keep | PT2H | PT5M |      | PT9H  | PT9H    | PT0S | 0 | false | 86.6 |            | it is computing: 87 % of a core
-            keep | PT2H | PT5M |      | PT9H  | PT9H    | PT0S | 0 | false | 10   |            | it is computing: 10 % of a core
-            warn | PT2H | PT5M |      | PT9H  | PT1H55M | PT9H | 0 | false | 9.9  | PT5M       | nobody has used it for 1 h 55 min
-            warn | PT2H | PT5M |      | PT9H  | PT1H58M | PT9H | 3 | false | 0    | PT2M       | nobody has used it for 1 h 58 min, though 3 pages are open
-            stop | PT2H | PT5M |      | PT9H  | PT2H    | PT9H | 0 | false | 0    |            | nobody has used it for 2 h
-            stop | PT2H | PT5M |      | P3D   | P2DT4H  | P3D  | 1 | false | 0    |            | nobody has used it for 2 d 4 h, though a page is open
-            keep |      | PT5M |      | P30D  | P30D    | P30D | 0 | false | 0    |            | it is never stopped for being idle
-            keep |      | PT5M | P31D | P30D  | P30D    | P30D | 0 | false | 0    | P1D        | it is never stopped for being idle
-            stop |      | PT5M | PT8H | PT8H  | PT1S    | PT8H | 1 | true  | 99   |            | it has reached its longest life, 8 h
-            warn | PT2H | PT5M | PT8H | PT7H56M | PT1S  | PT8H | 1 | true  | 99   | PT4M       | it reaches its longest life, 8 h, in 4 min
-            keep | PT2H | PT5M | PT8H | PT7H  | PT1S    | PT7H | 1 | false | 0    | PT1H       | it was used just now
-            keep | PT2H | PT5M | PT8H | PT7H  | PT1S    | PT7H | 1 | true  | 0    | PT1H       | it is working
-            keep | PT4M | PT5M |      | PT9H  | PT1M    | PT9H | 0 | false | 0    | PT3M       | it was used 60 s ago
-            warn | PT4M | PT5M |      | PT9H  | PT2M    | PT9H | 0 | false | 0    | PT2M       | nobody has used it for 2 min
-            stop | PT4M | PT0S |      | PT9H  | PT4M    | PT9H | 0 | false | 0    |            | nobody has used it for 4 min
+            keep | PT2H | PT5M |      | PT3H  | PT3S    | PT3H | 1 | false | 0    | PT1H59M57S | the session was last used just now
+            keep | PT2H | PT5M |      | PT3H  | PT40M   | PT3H | 1 | false | 0    | PT1H20M    | the session was last used 40 min ago
+            keep | PT2H | PT5M |      | PT10M | PT10M   | PT10M| 0 | false | 0    | PT1H50M    | the session was last used 10 min ago
+            keep | PT2H | PT5M |      | PT10M | PT20M   | PT10M| 0 | false | 0    | PT1H50M    | the session started 10 min ago
+            keep | PT2H | PT5M |      | PT9H  | PT9H    | PT30S| 0 | false | 1    | PT1H59M30S | the session was last busy 30 s ago
+            keep | PT2H | PT5M |      | PT9H  | PT9H    | PT0S | 0 | true  | 0    |            | the session is busy
+            keep | PT2H | PT5M |      | PT9H  | PT9H    | PT0S | 0 | false | 86.6 |            | the session is using 87% of a CPU core
+            keep | PT2H | PT5M |      | PT9H  | PT9H    | PT0S | 0 | false | 10   |            | the session is using 10% of a CPU core
+            warn | PT2H | PT5M |      | PT9H  | PT1H55M | PT9H | 0 | false | 9.9  | PT5M       | the session has been idle for 1 h 55 min
+            warn | PT2H | PT5M |      | PT9H  | PT1H58M | PT9H | 3 | false | 0    | PT2M       | the session has been idle for 1 h 58 min, although 3 pages are open
+            stop | PT2H | PT5M |      | PT9H  | PT2H    | PT9H | 0 | false | 0    |            | the session has been idle for 2 h
+            stop | PT2H | PT5M |      | P3D   | P2DT4H  | P3D  | 1 | false | 0    |            | the session has been idle for 2 d 4 h, although a page is open
+            keep |      | PT5M |      | P30D  | P30D    | P30D | 0 | false | 0    |            | the session has no idle timeout
+            keep |      | PT5M | P31D | P30D  | P30D    | P30D | 0 | false | 0    | P1D        | the session has no idle timeout
+            stop |      | PT5M | PT8H | PT8H  | PT1S    | PT8H | 1 | true  | 99   |            | the session reached its maximum lifetime of 8 h
+            warn | PT2H | PT5M | PT8H | PT7H56M | PT1S  | PT8H | 1 | true  | 99   | PT4M       | the session will reach its maximum lifetime of 8 h in 4 min
+            keep | PT2H | PT5M | PT8H | PT7H  | PT1S    | PT7H | 1 | false | 0    | PT1H       | the session was last used just now
+            keep | PT2H | PT5M | PT8H | PT7H  | PT1S    | PT7H | 1 | true  | 0    | PT1H       | the session is busy
+            keep | PT4M | PT5M |      | PT9H  | PT1M    | PT9H | 0 | false | 0    | PT3M       | the session was last used 60 s ago
+            warn | PT4M | PT5M |      | PT9H  | PT2M    | PT9H | 0 | false | 0    | PT2M       | the session has been idle for 2 min
+            stop | PT4M | PT0S |      | PT9H  | PT4M    | PT9H | 0 | false | 0    |            | the session has been idle for 4 min
             """)
     void every_verdict_has_its_reason(
             String verdict,

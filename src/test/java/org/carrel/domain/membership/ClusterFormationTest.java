@@ -49,15 +49,15 @@ class ClusterFormationTest {
     @Test
     void nobody_founds_while_candidates_come_up() {
         quiet = Duration.ofSeconds(2);
-        assertThat(move()).isEqualTo(new Move.Wait("more candidates"));
+        assertThat(move()).isEqualTo(new Move.Wait("more nodes to be discovered"));
     }
 
     @Test
     void nobody_founds_before_all_candidates_were_asked() {
         candidates.put(door(1), Asked.NEVER);
-        assertThat(move()).isEqualTo(new Move.Wait("an answer of n1:7443"));
+        assertThat(move()).isEqualTo(new Move.Wait("a response from n1:7443"));
         candidates.put(door(1), new Asked(false, 0, Optional.of(NOW), true));
-        assertThat(move()).isEqualTo(new Move.Wait("an answer of n1:7443"));
+        assertThat(move()).isEqualTo(new Move.Wait("a response from n1:7443"));
     }
 
     @Test
@@ -70,7 +70,7 @@ class ClusterFormationTest {
     void one_it_was_with_before_has_more_time_to_answer() {
         candidates.put(door(1), silent(true, 3));
         looking = Duration.ofSeconds(7);
-        assertThat(move()).isEqualTo(new Move.Wait("an answer of n1:7443"));
+        assertThat(move()).isEqualTo(new Move.Wait("a response from n1:7443"));
         looking = Duration.ofSeconds(8);
         assertThat(move()).isEqualTo(new Move.Found());
     }
@@ -80,7 +80,7 @@ class ClusterFormationTest {
         hear(claim(3, Optional.empty()), NOW);
         assertThat(move()).isEqualTo(new Move.Found());
         hear(claim(1, Optional.empty()), NOW);
-        assertThat(move()).isEqualTo(new Move.Wait("n1:7444 to begin the cluster"));
+        assertThat(move()).isEqualTo(new Move.Wait("n1:7444 to create the cluster"));
     }
 
     @Test

@@ -112,7 +112,7 @@ class NodeStateTest {
                 .isInstanceOfSatisfying(
                         NodeAnswer.Full.class,
                         full -> assertThat(full.shortage())
-                                .startsWith("n1 is full: 1.0 GiB of memory is needed and 0 MiB of 4.0 GiB is free"));
+                                .startsWith("n1 is full: the session needs 1.0 GiB of memory (0 MiB of 4.0 GiB free)"));
     }
 
     @Test
@@ -120,19 +120,19 @@ class NodeStateTest {
         NodeDesk two = new NodeDesk(8, 2, 2);
         two.granted("ada", "desk");
         two.granted("ben", "desk");
-        assertThat(((NodeAnswer.Full) two.begin("cy", "desk")).shortage()).contains("all 2 places");
+        assertThat(((NodeAnswer.Full) two.begin("cy", "desk")).shortage()).contains("all 2 session slots");
         NodeDesk cores = new NodeDesk(8, 20, 2);
         cores.demand = new Resources(5000, NodeDesk.GIB);
         cores.granted("ada", "desk");
         assertThat(((NodeAnswer.Full) cores.begin("ben", "desk")).shortage())
-                .contains("5 cores is needed and 3 cores of 8 cores is free");
+                .contains("needs 5 cores (3 cores of 8 cores free)");
     }
 
     @Test
     void guests_take_room_and_are_told_of_when_there_is_none() {
         node.on(new NodeEvent.Measured(new Guests(2, new Resources(300, 3 * NodeDesk.GIB + 1))));
         assertThat(((NodeAnswer.Full) node.begin("ada", "desk")).shortage())
-                .contains("1.0 GiB of memory is needed and 1023 MiB of 4.0 GiB is free", "2 guests take part of it");
+                .contains("needs 1.0 GiB of memory (1023 MiB of 4.0 GiB free)", "2 guests are also using this server");
         node.on(new NodeEvent.Measured(Guests.NONE));
         SessionId id = node.ready("ada", "desk");
         node.on(new NodeEvent.Measured(new Guests(20, new Resources(9000, 9 * NodeDesk.GIB))));
@@ -140,7 +140,7 @@ class NodeStateTest {
                 .as("no room is no reason to stop anybody")
                 .isInstanceOf(Ready.class);
         node.on(new NodeEvent.Measured(new Guests(9, Resources.NONE)));
-        assertThat(((NodeAnswer.Full) node.begin("ben", "desk")).shortage()).contains("all 10 places");
+        assertThat(((NodeAnswer.Full) node.begin("ben", "desk")).shortage()).contains("all 10 session slots");
     }
 
     @Test
@@ -183,7 +183,7 @@ class NodeStateTest {
         assertThat(node.word(third)).isEqualTo("reserved");
         // both starts would be overdue too: that is another test
         node.pass(Duration.ofSeconds(1));
-        assertThat(((Ended) node.session(third).state()).end().sentence()).contains("did not come within 60 s");
+        assertThat(((Ended) node.session(third).state()).end().sentence()).contains("timed out after 60 s in the start queue");
         assertThat(node.state.committed()).isEqualTo(new Resources(2000, 2 * NodeDesk.GIB));
     }
 
@@ -192,10 +192,10 @@ class NodeStateTest {
         SessionId id = node.granted("ada", "desk");
         node.launched(id);
         node.pass(Duration.ofSeconds(90));
-        assertThat(((Draining) node.session(id).state()).because().sentence()).isEqualTo("not ready in 60 s");
+        assertThat(((Draining) node.session(id).state()).because().sentence()).isEqualTo("the app was not ready within 60 s");
         assertThat(node.state.live()).isEqualTo(1);
         node.on(new NodeEvent.Gone(id, new End.Lost("test")));
-        assertThat(((Ended) node.session(id).state()).end().sentence()).isEqualTo("not ready in 60 s");
+        assertThat(((Ended) node.session(id).state()).end().sentence()).isEqualTo("the app was not ready within 60 s");
         assertThat(node.state.live()).isZero();
     }
 

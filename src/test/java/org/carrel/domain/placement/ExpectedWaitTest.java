@@ -37,7 +37,7 @@ class ExpectedWaitTest {
         assertThat(tenth.likely()).isBetween(Duration.ofMinutes(55), Duration.ofMinutes(70));
         assertThat(next.late().dividedBy(next.soon()))
                 .isGreaterThan(tenth.late().dividedBy(tenth.soon()));
-        assertThat(next.words()).isEqualTo("probably about 5 min, hardly more than 17 min");
+        assertThat(next.words()).isEqualTo("probably about 5 min, and unlikely to be more than 17 min");
     }
 
     @Test

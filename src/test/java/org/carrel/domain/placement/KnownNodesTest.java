@@ -22,14 +22,14 @@ class KnownNodesTest {
     void nodes_that_are_away_drained_without_the_app_or_its_labels_or_too_small_are_no_candidates() {
         KnownNode other = Machines.member("n2", 8);
         assertEligible(n1, other, WISH);
-        assertEligible(n1, Machines.reach(other, KnownNode.Reach.SUSPECT), WISH, "does not answer");
-        assertEligible(n1, Machines.reach(other, KnownNode.Reach.UNREACHABLE), WISH, "does not answer");
+        assertEligible(n1, Machines.reach(other, KnownNode.Reach.SUSPECT), WISH, "is not responding");
+        assertEligible(n1, Machines.reach(other, KnownNode.Reach.UNREACHABLE), WISH, "is not responding");
         assertEligible(n1, Machines.draining(other), WISH, "is being drained");
         assertEligible(n1, Machines.apps(other, Set.of(new AppId("hello"))), WISH, "does not have desk");
         PlacementRequest gpu = WISH.needing(Map.of("gpu", "yes"));
         KnownNode with = Machines.labels(n1, Map.of("gpu", "yes", "disk", "fast"));
-        assertEligible(with, Machines.labels(other, Map.of("gpu", "no")), gpu, "is not gpu=yes");
-        assertEligible(n1, Machines.member("n2", 0), WISH, "is too small for it even when empty");
+        assertEligible(with, Machines.labels(other, Map.of("gpu", "no")), gpu, "does not have the label gpu=yes");
+        assertEligible(n1, Machines.member("n2", 0), WISH, "is too small for this app");
     }
 
     @Test
@@ -132,8 +132,8 @@ class KnownNodesTest {
     @Test
     void when_nobody_is_eligible_the_reasons_are_named() {
         assertThat(Eligibility.whyNone(Machines.knownNodes(Machines.draining(n1), Machines.apps(n2, Set.of())), WISH))
-                .isEqualTo("no machine can take desk now: n1 is being drained, n2 does not have desk; "
-                        + "look at the machines, or try again later");
+                .isEqualTo("no server can run desk right now: n1 is being drained, n2 does not have desk; "
+                        + "check the servers, or try again later");
     }
 
     private static void assertEligible(KnownNode first, KnownNode second, PlacementRequest placementRequest) {

@@ -335,7 +335,7 @@ class PlacementStateTest {
         PlacementRequest another = PlacementRequest.of(Machines.key("ben"), Machines.DEMAND)
                 .with(new HomeLocation.Local(Optional.of(home)));
         Cluster.Click away = cluster.click(another, "c2").runFor(Duration.ofSeconds(1));
-        assertThat(away.stage()).isEqualTo(new PlacementStage.HomeAway(home, "does not answer"));
+        assertThat(away.stage()).isEqualTo(new PlacementStage.HomeAway(home, "is not responding"));
     }
 
     @Test

@@ -55,9 +55,9 @@ class ServiceScalingTest {
         PlacementRequest gpu = WISH.needing(Map.of("gpu", "yes"));
         assertThat(ServiceScaling.of(hindered, gpu, Set.of(), 4).candidates()).containsExactly(node("n4"));
         assertThat(ServiceScaling.hindrances(hindered, gpu, Set.of()))
-                .containsExactly("n1 is being drained", "n2 does not answer", "n3 does not have desk");
+                .containsExactly("n1 is being drained", "n2 is not responding", "n3 does not have desk");
         assertThat(ServiceScaling.hindrances(Machines.knownNodes(loaded("n4", 8)), WISH, Set.of()))
-                .containsExactly("n4 has no room");
+                .containsExactly("n4 has no free capacity");
     }
 
     @Test

@@ -226,7 +226,7 @@ class PoolStateTest {
         desk.told(first, new Ownership.Held(ADA), unusedFor(idle));
         assertThat(desk.orders(first)).containsExactly(new MachineOrder.Retire(Optional.of(ADA), idle, false));
         desk.told(first, new Ownership.Retired());
-        assertThat(desk.all(Terminate.class)).containsExactly(new Terminate(first, "nobody has used it for 2 h"));
+        assertThat(desk.all(Terminate.class)).containsExactly(new Terminate(first, "the session has been idle for 2 h"));
     }
 
     @Test
@@ -239,11 +239,11 @@ class PoolStateTest {
         desk.pass(Duration.ofMinutes(11));
         assertThat(desk.all(Launch.class)).hasSize(19);
         assertThat(desk.state.plan().because())
-                .isEqualTo("20 users are expected for Statistics 1, which begins in 9 min");
+                .isEqualTo("20 users are expected for Statistics 1, starting in 9 min");
         for (SlotToken token : desk.launched()) desk.told(token, new Ownership.Free());
         desk.told(new SlotToken("r", 2, generation(desk, 2)), new Ownership.Held(ADA));
         desk.pass(Duration.ofMinutes(10));
-        assertThat(desk.state.plan().because()).isEqualTo("20 users are expected for Statistics 1; 1 of them are here");
+        assertThat(desk.state.plan().because()).isEqualTo("20 users are expected for Statistics 1; 1 of them have arrived");
         assertThat(desk.pass(Duration.ofMinutes(30)).all(PoolEffect.Tell.class))
                 .noneMatch(tell -> tell.order() instanceof MachineOrder.Retire);
     }
@@ -360,7 +360,7 @@ class PoolStateTest {
         desk.warm();
         for (int i = 0; i < 6; i++) desk.on(new PoolEvent.Wanted(new UserId("u" + i)));
         assertThat(desk.state.plan().warm()).isEqualTo(12);
-        assertThat(desk.state.plan().because()).isEqualTo("6 users came within 30 s");
+        assertThat(desk.state.plan().because()).isEqualTo("6 users arrived in the last 30 s");
     }
 
     @Test
@@ -371,7 +371,7 @@ class PoolStateTest {
         desk.successor(List.of());
         assertThat(desk.list().all(Launch.class)).isEmpty();
         assertThat(desk.state.plan().hindrance())
-                .hasValue("the last 5 machines never got ready; the next is tried in 5 min. Look at the pool's image");
+                .hasValue("the last 5 machines never got ready; the next attempt is in 5 min. Check the pool's image");
         assertThat(desk.pass(Duration.ofMinutes(6)).all(Launch.class)).hasSize(1);
         SlotToken good = desk.launched().getFirst();
         assertThat(desk.pass(Duration.ofMinutes(1)).all(Launch.class)).isEmpty();
@@ -396,7 +396,7 @@ class PoolStateTest {
         desk.ended(sixth, false);
         assertThat(desk.list().all(Launch.class)).isEmpty();
         assertThat(desk.state.plan().hindrance().orElseThrow())
-                .startsWith("the last 6 machines never got ready; the next is tried in 10 min");
+                .startsWith("the last 6 machines never got ready; the next attempt is in 10 min");
     }
 
     @Test
@@ -414,7 +414,7 @@ class PoolStateTest {
         desk.list();
         assertThat(desk.all(Launch.class)).hasSize(2);
         assertThat(desk.state.plan().hindrance().orElseThrow())
-                .startsWith("this month has cost 9.80 of at most 10.00, and what runs needs the rest");
+                .startsWith("usage this month has cost 9.80 of the 10.00 allowed, and running machines need the rest");
     }
 
     @Test
@@ -424,7 +424,7 @@ class PoolStateTest {
         assertThat(desk.on(new PoolEvent.Refused(token, Refusal.CAPACITY)).all(Launch.class))
                 .isEmpty();
         assertThat(desk.state.plan().hindrance())
-                .hasValue("the engine has no such machine to give just now; it is asked again in 10 s");
+                .hasValue("the cloud provider has no capacity for this machine type; the next attempt is in 10 s");
         assertThat(tokens(desk.pass(Duration.ofSeconds(10)))).containsExactly(token);
         desk.on(new PoolEvent.Refused(token, Refusal.CAPACITY));
         assertThat(desk.pass(Duration.ofSeconds(10)).all(Launch.class)).isEmpty();

@@ -31,7 +31,7 @@ class SessionIdTest {
                 "abcdefghijklmno\u00e9",
                 "abcdefghijklmno\n")) {
             assertThat(SessionId.isWellFormed(wrong)).as(wrong).isFalse();
-            assertThatThrownBy(() -> new SessionId(wrong)).hasMessageContaining("a session id must match");
+            assertThatThrownBy(() -> new SessionId(wrong)).hasMessageContaining("a session ID must match");
         }
     }
 }

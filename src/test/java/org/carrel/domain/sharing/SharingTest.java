@@ -36,8 +36,8 @@ class SharingTest {
         changed(BEN, new SharingChange.Join(CODE));
         changed(BEN, new SharingChange.Join(CODE));
         assertThat(sharing.participants()).hasSize(1);
-        assertThat(refused(CAROL, new SharingChange.Join(CODE))).contains("ask for another one");
-        assertThat(refused(CAROL, new SharingChange.Join("b".repeat(64)))).contains("has ended");
+        assertThat(refused(CAROL, new SharingChange.Join(CODE))).contains("limit of participants; ask for a new link");
+        assertThat(refused(CAROL, new SharingChange.Join("b".repeat(64)))).contains("has expired or was revoked");
     }
 
     @Test
@@ -49,7 +49,7 @@ class SharingTest {
         changed(ADA, new SharingChange.Dismiss(BEN));
         assertThat(sharing.participants()).isEmpty();
         changed(BEN, new SharingChange.Dismiss(BEN));
-        assertThat(refused(BEN, new SharingChange.Join(CODE))).contains("has been ended");
+        assertThat(refused(BEN, new SharingChange.Join(CODE))).contains("your access to this session has ended");
         changed(CAROL, new SharingChange.Join(CODE));
         assertThat(sharing.participant(CAROL)).isPresent();
     }
@@ -83,7 +83,7 @@ class SharingTest {
         changed(CAROL, new SharingChange.Ask(ShareRole.WORK, false));
         now = NOW.plus(JoinRequest.LIFE);
         sharing = sharing.at(now);
-        assertThat(refused(ADA, new SharingChange.Answer(CAROL, true))).contains("doesn't ask any more");
+        assertThat(refused(ADA, new SharingChange.Answer(CAROL, true))).contains("no longer has a pending request");
     }
 
     @Test
@@ -106,9 +106,9 @@ class SharingTest {
     @Test
     void no_link_holds_longer_than_a_day_and_there_are_not_too_many() {
         assertThat(refused(ADA, new SharingChange.Offer(CODE, ShareRole.WORK, Duration.ofHours(25), 1)))
-                .contains("a day at most");
+                .contains("at most one day");
         for (int i = 0; i < Sharing.LINKS_MOST; i++) changed(ADA, offer(1));
-        assertThat(refused(ADA, offer(1))).contains("end one first");
+        assertThat(refused(ADA, offer(1))).contains("revoke a link first");
     }
 
     private static SharingChange offer(int places) {

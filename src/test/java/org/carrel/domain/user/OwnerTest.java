@@ -45,7 +45,7 @@ class OwnerTest {
         WRITTEN.forEach((name, owner) -> {
             assertThat(UserId.isWellFormed(name)).as(name).isEqualTo(owner instanceof UserId);
             if (!(owner instanceof UserId))
-                assertThatThrownBy(() -> new UserId(name)).hasMessageContaining("can't sign in");
+                assertThatThrownBy(() -> new UserId(name)).hasMessageContaining("cannot be used to sign in");
         });
     }
 

@@ -41,7 +41,7 @@ class DemoMachinesTest {
                     .timeout(Duration.ofSeconds(60))
                     .build();
             assertThat(http.send(asked, HttpResponse.BodyHandlers.ofString()).body())
-                    .contains("It is yours, &lt;ada>", "/files?a=b");
+                    .contains("It is assigned to you, &lt;ada>", "/files?a=b");
             engine.terminate(FIRST);
             assertThat(engine.list().getFirst().machine().standing()).isEqualTo(Standing.ENDED);
             assertThat(engine.launch(FIRST, Optional.empty(), Instant.now()))
