@@ -1,10 +1,15 @@
 package org.carrel.cluster;
 
 import com.typesafe.config.Config;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.event.EventStream;
 import org.apache.pekko.remote.FailureDetector;
 import org.apache.pekko.remote.FailureDetectorWithAddress;
 import org.apache.pekko.remote.PhiAccrualFailureDetector;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+import scala.concurrent.duration.FiniteDuration;
 
 /// What this node hears of one other: phi, as the engine computes it, and when it was last heard. Made by
 /// the engine, by its name in the configuration. Source: Hayashibara et al., "The phi accrual failure
@@ -14,21 +19,39 @@ import org.apache.pekko.remote.PhiAccrualFailureDetector;
 /// meanwhile. Time that was lost (`PauseDetector`) is taken off, so that a node which wakes from a pause accuses
 /// nobody.
 public final class PhiFailureDetector implements FailureDetector, FailureDetectorWithAddress {
+    private static final Logger log = LoggerFactory.getLogger(PhiFailureDetector.class);
+    /// Heartbeats are often late while nodes that have just joined are still connecting and starting their sessions.
+    private static final long SETTLING_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final long createdAt = System.nanoTime();
     private final PhiAccrualFailureDetector phi;
     private final PhiFailureDetectors registry;
     private final long patienceNanos;
+    private volatile String address = "";
     private volatile long heardAt;
     private volatile long lostBefore;
 
     /// @param config the section of the failure detector, with the registry's id in it
     public PhiFailureDetector(Config config, EventStream events) {
-        phi = new PhiAccrualFailureDetector(config, events);
+        // without the event stream: late heartbeats are logged here, where it is known how new the node is
+        phi = new PhiAccrualFailureDetector(
+                config.getDouble("threshold"),
+                config.getInt("max-sample-size"),
+                duration(config, "min-std-deviation"),
+                duration(config, "acceptable-heartbeat-pause"),
+                duration(config, "heartbeat-interval"),
+                FailureDetector.defaultClock());
         registry = PhiFailureDetectors.named(config.getString(PhiFailureDetectors.KEY));
         patienceNanos = config.getDuration("acceptable-heartbeat-pause").toNanos();
     }
 
+    private static FiniteDuration duration(Config config, String key) {
+        return new FiniteDuration(config.getDuration(key).toMillis(), TimeUnit.MILLISECONDS);
+    }
+
     @Override
     public void setAddress(String address) {
+        this.address = address;
         phi.setAddress(address);
         registry.put(address, this);
     }
@@ -45,6 +68,13 @@ public final class PhiFailureDetector implements FailureDetector, FailureDetecto
 
     @Override
     public void heartbeat() {
+        long interval = silenceNanos();
+        if (interval >= patienceNanos / 3 * 2 && phi.isAvailable())
+            log.atLevel(System.nanoTime() - createdAt < SETTLING_NANOS ? Level.INFO : Level.WARN)
+                    .log(
+                            "heartbeat from a node arrived late address={} interval_ms={}",
+                            address,
+                            TimeUnit.NANOSECONDS.toMillis(interval));
         lostBefore = registry.lostNanos();
         heardAt = System.nanoTime();
         phi.heartbeat();

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.carrel.api.ServerAddress;
 import org.carrel.api.TextFile;
 import org.carrel.auth.file.PasswordHash;
@@ -46,7 +47,8 @@ import picocli.CommandLine.Option;
         name = "demo",
         description = {
             "Run a demo of Carrel on this machine, with real apps and sample users.",
-            "If R or Shiny is missing, the demo installs it (this requires root" + " and apt). Press Ctrl-C to stop the demo and its sessions."
+            "If R or Shiny is missing, the demo installs it (this requires root"
+                    + " and apt). Press Ctrl-C to stop the demo and its sessions."
         },
         footer = {"", "Example:", "  carrel demo --port 8080 --password open-sesame"})
 public final class DemoCommand implements Callable<Integer> {
@@ -67,10 +69,13 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--password",
             paramLabel = "P",
-            description = "Password for all demo accounts. Use - to read the password from" + " standard input (default: four random words, which the demo prints).")
+            description = "Password for all demo accounts. Use - to read the password from"
+                    + " standard input (default: four random words, which the demo prints).")
     private @Nullable String password;
 
-    @Option(names = "--no-install", description = "Do not install any packages. Without R, the demo still offers its built-in app.")
+    @Option(
+            names = "--no-install",
+            description = "Do not install any packages. Without R, the demo still offers its built-in app.")
     private boolean noInstall;
 
     @Option(
@@ -82,20 +87,28 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--nodes",
             paramLabel = "N",
-            description = "Number of cluster nodes to run on this machine, from" + " 1 to 5 (default: 3 as root, otherwise 1).")
+            description = "Number of cluster nodes to run on this machine, from"
+                    + " 1 to 5 (default: 3 as root, otherwise 1).")
     private @Nullable Integer nodes;
 
-    @Option(names = "--node", paramLabel = "I", hidden = true, description = "Run as the additional node with this number (2 or higher).")
+    @Option(
+            names = "--node",
+            paramLabel = "I",
+            hidden = true,
+            description = "Run as the additional node with this number (2 or higher).")
     private int node = 1;
 
-    @Option(names = "--sessions", paramLabel = "N", description = "Maximum number of concurrent sessions on each node (default: 100).")
+    @Option(
+            names = "--sessions",
+            paramLabel = "N",
+            description = "Maximum number of concurrent sessions on each node (default: 100).")
     private @Nullable Integer sessions;
 
     @Option(
             names = "--rserve-port",
             paramLabel = "PORT",
-            description =
-                    "Port on localhost for Rserve clients, or 0 to disable" + " Rserve. Requires the R package Rserve (default: 6311).")
+            description = "Port on localhost for Rserve clients, or 0 to disable"
+                    + " Rserve. Requires the R package Rserve (default: 6311).")
     private @Nullable Integer rservePort;
 
     @Option(
@@ -103,24 +116,30 @@ public final class DemoCommand implements Callable<Integer> {
             paramLabel = "SECONDS",
             arity = "0..1",
             fallbackValue = "10",
-            description = "Kill Carrel with `kill -9` at this interval while you use it, and report" + " which sessions survived (default: ${FALLBACK-VALUE} seconds).")
+            description = "Kill Carrel with `kill -9` at this interval while you use it, and report"
+                    + " which sessions survived (default: ${FALLBACK-VALUE} seconds).")
     private @Nullable Integer killUs;
 
     @Option(
             names = {"-v", "--verbose"},
-            description = "Print the log instead of writing it to a file.")
+            description = "Print the first node's log instead of writing it to a file.")
     private boolean verbose;
 
     @Mixin
     private TakeOver.Wish wanted = new TakeOver.Wish();
+
+    /// The file that the log goes to, once it no longer goes to the terminal.
+    private Optional<Path> log = Optional.empty();
 
     @Override
     public Integer call() throws StartException, InterruptedException {
         try {
             if ("-".equals(password)) password = firstLine();
             return killUs == null ? demo() : killing(killUs);
+        } catch (StartException failed) {
+            throw log.isPresent() ? StartException.of(failed, log.get()) : failed;
         } catch (IOException | RuntimeException failed) {
-            throw StartException.of(failed);
+            throw log.isPresent() ? StartException.of(failed, log.get()) : StartException.of(failed);
         }
     }
 
@@ -146,10 +165,15 @@ public final class DemoCommand implements Callable<Integer> {
         } catch (IllegalArgumentException unfit) {
             return misused(String.valueOf(unfit.getMessage()));
         }
-        Optional<Path> log = logFile(me);
-        if (log.isPresent()) Logging.aside(log.get());
         TakeOver from = wanted.ask(demo.settings());
         StartupChecks.look(demo.settings(), new StartupChecks.Words("--state DIR", "--port PORT"), from.listeners());
+        if (me.isFirst() && !from.isReal())
+            say("starting the demo with " + me.of() + (me.of() == 1 ? " node" : " nodes") + " …");
+        if (me.isFirst() && !verbose) {
+            Path file = DemoNodes.output(stateOf(me));
+            Logging.aside(file);
+            log = Optional.of(file);
+        }
         if (me.isFirst() && !from.isReal()) rserve = rserve.free(DemoCommand::say);
         demo = rserve.in(demo, me);
         if (rserve.asked() && me.isFirst()) rserveObstacle(demo, plugIns).ifPresent(DemoCommand::say);
@@ -187,6 +211,7 @@ public final class DemoCommand implements Callable<Integer> {
         String known = password == null ? DemoSettings.newPassword() : password;
         List<String> words = new ArrayList<>(List.of("demo", "--nodes", "1", "--port", Integer.toString(port)));
         if (noInstall) words.add("--no-install");
+        if (verbose) words.add("--verbose");
         if (rservePort != null) words.addAll(List.of("--rserve-port", rservePort.toString()));
         if (state != null) words.addAll(List.of("--state", state.toString()));
         if (sessions != null) words.addAll(List.of("--sessions", sessions.toString()));
@@ -215,20 +240,14 @@ public final class DemoCommand implements Callable<Integer> {
         return words;
     }
 
-    /// Somebody who looks on is to find the address, not to search it among lines for administrators.
-    private Optional<Path> logFile(DemoNode me) {
-        boolean isSeen = System.console() != null && System.console().isTerminal();
-        return isSeen && !verbose && me.isFirst() ? Optional.of(DemoNodes.output(stateOf(me))) : Optional.empty();
-    }
-
     private Path stateOf(DemoNode node) {
         return places().demo(node.name()).state();
     }
 
     private static String firstLine() throws IOException, StartException {
         return TextFile.line(System.in)
-                .orElseThrow(() ->
-                        new StartException("`--password -` reads the password from standard input, but standard input is empty"));
+                .orElseThrow(() -> new StartException(
+                        "`--password -` reads the password from standard input, but standard input is empty"));
     }
 
     private DefaultPaths places() {
@@ -324,29 +343,35 @@ public final class DemoCommand implements Callable<Integer> {
         @Override
         public void opened(Server server) {
             if (!me.isFirst()) {
-                System.out.println("Carrel's " + me.name() + " is at " + server.portalAddress());
+                System.out.println("Node " + me.name() + " is at " + server.portalAddress());
                 DemoNodes.endWithFirst(me, server.port());
                 return;
             }
-            StringBuilder names = new StringBuilder();
-            demo.accounts()
-                    .forEach(
-                            account -> names.append(names.isEmpty() ? "" : ", ").append(account.user()));
-            System.out.println();
-            System.out.println("  Carrel is at   " + server.portalAddress());
-            System.out.println("  sign in as     " + names);
-            System.out.println("  password       " + demo.password());
-            System.out.println("  your own apps  drop a directory with an app.R into "
+            System.out.println(String.join("\n", summary(server)));
+        }
+
+        /// Ends with the address and the accounts, which a newcomer needs first.
+        private List<String> summary(Server server) {
+            List<String> lines = new ArrayList<>(
+                    List.of("carrel: the demo is ready. Press Ctrl-C to stop it and its sessions.", ""));
+            log.ifPresent(file -> lines.add("  Log            " + file));
+            List<String> nodes = others.lines();
+            for (int i = 0; i < nodes.size(); i++)
+                lines.add((i == 0 ? "  Other nodes    " : " ".repeat(17)) + nodes.get(i));
+            if (!nodes.isEmpty())
+                lines.add("  Test failover  kill one of these processes with kill -9 and watch "
+                        + server.portalAddress() + "cluster");
+            if (demo.rserve().isPresent()) rserve.lines(me.of()).forEach(line -> lines.add("  " + line));
+            lines.add("  Add an app     copy a directory that contains an app.R into "
                     + demo.settings().appsDirectory());
-            if (demo.rserve().isPresent()) rserve.lines(me.of()).forEach(line -> System.out.println("  " + line));
-            List<String> lines = others.lines();
-            for (int i = 0; i < lines.size(); i++)
-                System.out.println("  " + (i == 0 ? "more nodes    " : "              ") + " " + lines.get(i));
-            if (!lines.isEmpty())
-                System.out.println("  kill one       with kill -9, and watch " + server.portalAddress() + "cluster");
-            log.ifPresent(file -> System.out.println("  what it does   is written to " + file));
-            System.out.println("  Ctrl-C stops the demo and its sessions.");
-            System.out.println();
+            lines.add("");
+            lines.add("  Carrel is at   " + server.portalAddress());
+            lines.add("  Sign in as     "
+                    + demo.accounts().stream()
+                            .map(account -> account.user().toString())
+                            .collect(Collectors.joining(", ")));
+            lines.add("  Password       " + demo.password());
+            return lines;
         }
 
         @Override
@@ -355,7 +380,8 @@ public final class DemoCommand implements Callable<Integer> {
             int left = server.agent().stopAll(new End.Stopped("the end of the demo"), FAREWELL);
             others.end();
             if (left > 0)
-                System.out.println("carrel: " + left + " sessions are still running after " + FAREWELL.toSeconds() + " s; Carrel will adopt them the next time the demo starts");
+                System.out.println("carrel: " + left + " sessions are still running after " + FAREWELL.toSeconds()
+                        + " s; Carrel will adopt them the next time the demo starts");
         }
     }
 }

@@ -2,6 +2,7 @@ package org.carrel.command;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.carrel.config.DemoNode;
 import org.carrel.server.Program;
 import org.slf4j.Logger;
@@ -29,6 +31,8 @@ final class DemoNodes {
     private static final Duration LOOK = Duration.ofSeconds(2);
     /// longer than a start on a slow machine after a kill
     private static final int MOST_SILENT_LOOKS = 15;
+    /// A process that was ended by a signal exits with this status plus the signal's number.
+    private static final int SIGNALED = 128;
 
     /// @param output where it says more; asked for before root is given up, which changes the usual places
     private record Other(DemoNode node, Process process, Path output) {}
@@ -71,7 +75,22 @@ final class DemoNodes {
             try (OutputStream tell = process.getOutputStream()) {
                 tell.write((password + "\n").getBytes(StandardCharsets.UTF_8));
             }
-            started.add(new Other(node, process, output));
+            Other other = new Other(node, process, output);
+            started.add(other);
+            process.onExit().thenRun(() -> reportFailure(other));
+        }
+    }
+
+    /// A node that was stopped, killed or replaced has not failed.
+    private static void reportFailure(Other other) {
+        int status = other.process().exitValue();
+        if (status == 0 || status > SIGNALED) return;
+        System.out.println("carrel: node " + other.node().name() + " exited with status " + status + "; its log is in "
+                + other.output());
+        try (Stream<String> lines = Files.lines(other.output())) {
+            lines.reduce((_, later) -> later).ifPresent(last -> System.out.println("  " + last));
+        } catch (IOException | UncheckedIOException unreadable) {
+            log.warn("could not read the log of a demo node file={} cause={}", other.output(), unreadable.toString());
         }
     }
 
@@ -80,7 +99,7 @@ final class DemoNodes {
         return started.stream()
                 .map(other -> other.node().name() + " at http://localhost:"
                         + other.node().port(firstPort) + "/, process "
-                        + other.process().pid() + ", says more in " + other.output())
+                        + other.process().pid() + ", log in " + other.output())
                 .toList();
     }
 

@@ -63,11 +63,11 @@ final class KillUs {
                 Thread.currentThread().interrupt();
             }
         }));
+        System.out.println("carrel: Carrel will be killed with -9 every " + every.toSeconds()
+                + " s while you use it. The output of the restarted processes goes to " + log);
         Process demo = start(Redirect.INHERIT);
         try {
-            awaitReady(demo);
-            System.out.println("carrel: every " + every.toSeconds()
-                    + " s this Carrel is killed with -9; work on. What it " + "says from now on: " + log);
+            awaitReady(demo, "see the messages above");
             while (!asked.await(every.toMillis(), TimeUnit.MILLISECONDS)) demo = killed(demo);
         } finally {
             end(demo);
@@ -83,7 +83,7 @@ final class KillUs {
         long began = System.nanoTime();
         Process next = start(Redirect.appendTo(log.toFile()));
         try {
-            awaitReady(next);
+            awaitReady(next, "see " + log);
             Duration away = Duration.ofNanos(System.nanoTime() - began);
             DemoSurvey.Found after = demoSurvey.lookUntil(before.pages(), PAGES_PATIENCE);
             DemoSurvey.Survived survived = DemoSurvey.compare(before, after);
@@ -116,13 +116,13 @@ final class KillUs {
         return started;
     }
 
-    private void awaitReady(Process demo) throws IOException, StartException, InterruptedException {
+    private void awaitReady(Process demo, String hint) throws IOException, StartException, InterruptedException {
         long deadline = System.nanoTime() + START_PATIENCE.toNanos();
         while (!demoSurvey.isReady()) {
             if (!demo.isAlive())
-                throw new StartException("the demo ended with status " + demo.exitValue() + "; its last words: " + log);
+                throw new StartException("the demo exited with status " + demo.exitValue() + "; " + hint);
             if (System.nanoTime() > deadline)
-                throw new StartException("the demo isn't ready after " + START_PATIENCE + "; see " + log);
+                throw new StartException("the demo was not ready after " + START_PATIENCE.toSeconds() + " s; " + hint);
             TimeUnit.MILLISECONDS.sleep(20);
         }
     }
@@ -153,7 +153,11 @@ final class KillUs {
         public String toString() {
             Optional<Duration> median =
                     away.stream().sorted().skip(away.size() / 2).findFirst();
-            return "killed " + away.size() + " times" + median.map(it -> ", median restart time " + String.format("%.1f", it.toMillis() / 1000.0) + " s") .orElse("") + "; sessions that survived: " + sessionsKept + " of " + sessions + "; open pages that reconnected: " + pagesBack + " of " + pages;
+            return "killed " + away.size() + " times"
+                    + median.map(it -> ", median restart time " + String.format("%.1f", it.toMillis() / 1000.0) + " s")
+                            .orElse("")
+                    + "; sessions that survived: " + sessionsKept + " of " + sessions
+                    + "; open pages that reconnected: " + pagesBack + " of " + pages;
         }
     }
 }

@@ -54,6 +54,7 @@ public final class PeerCalls implements AutoCloseable {
     private final PeerTls peerTls;
     private final Map<SocketAddress, PeerConnection> byDoor = new HashMap<>();
     private final Outages outages;
+    private final ReachabilityLog reachability = new ReachabilityLog(System::nanoTime);
 
     public PeerCalls(Trust trust) {
         this(trust, START);
@@ -105,7 +106,7 @@ public final class PeerCalls implements AutoCloseable {
             String why = "the node at " + door + " did not respond within " + patience;
             // where nobody was a moment ago, a Carrel is coming up: on a busy machine it answers later than it listens
             if (outages.isShort(door)) throw new Unavailable(why);
-            throw new IOException(why, silent);
+            throw new Unreachable(why, silent);
         } catch (RejectedExecutionException closing) {
             throw new IOException("closing", closing);
         } catch (ExecutionException failed) {
@@ -115,10 +116,17 @@ public final class PeerCalls implements AutoCloseable {
                 outages.unavailable(door);
                 throw nobody;
             }
+            if (cause instanceof Unreachable unreachable) throw unreachable;
+            if (cause instanceof ErrorResponse error) throw error;
             throw new IOException(cause == null ? "failed" : String.valueOf(cause.getMessage()), failed);
         } finally {
             answer.cancel(false);
         }
+    }
+
+    /// Shared by all feeds that poll peers through these connections.
+    public ReachabilityLog reachability() {
+        return reachability;
     }
 
     /// Whether a Carrel is probably just being started anew there.
@@ -183,7 +191,7 @@ public final class PeerCalls implements AutoCloseable {
             int status = response.status().code();
             if (status == 200) answer.complete(body);
             else
-                answer.completeExceptionally(new IOException("the node responded with status " + status + ": "
+                answer.completeExceptionally(new ErrorResponse("the node responded with status " + status + ": "
                         + new String(body, 0, Math.min(body.length, 200), StandardCharsets.UTF_8)));
         }
 

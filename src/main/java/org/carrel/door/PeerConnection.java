@@ -125,7 +125,7 @@ final class PeerConnection {
         Thread.ofVirtual().name("door-look-up").start(() -> {
             InetSocketAddress proxy = new InetSocketAddress(url.host(), url.port());
             if (proxy.isUnresolved()) {
-                fresh.tryFailure(new IOException("could not connect to the node at " + url + ": host not found"));
+                fresh.tryFailure(new Unreachable("could not connect to the node at " + url + ": host not found"));
                 return;
             }
             try {
@@ -159,7 +159,7 @@ final class PeerConnection {
     private IOException notConnected(Throwable cause) {
         String why = "could not connect to the node at " + door + ": " + cause.getMessage();
         boolean refused = cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException);
-        return refused ? new Unavailable(why) : new IOException(why);
+        return refused ? new Unavailable(why) : new Unreachable(why);
     }
 
     private static boolean isOpen(Promise<Channel> done) {
@@ -198,7 +198,9 @@ final class PeerConnection {
                 fail(
                         context,
                         false,
-                        peer.isEmpty() ? "its certificate was rejected" : "it does not support the protocol " + protocol.alpn());
+                        peer.isEmpty()
+                                ? "its certificate was rejected"
+                                : "it does not support the protocol " + protocol.alpn());
                 return;
             }
             Channel channel = context.channel();

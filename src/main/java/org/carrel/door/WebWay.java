@@ -14,7 +14,6 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.util.concurrent.Promise;
-import java.io.IOException;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.carrel.port.DoorUrl;
@@ -96,7 +95,7 @@ final class WebWay extends ChannelInitializer<Channel> {
         }
 
         private void fail(ChannelHandlerContext context, String why) {
-            greeted.tryFailure(new IOException("could not connect to the node at " + url + ": " + why));
+            greeted.tryFailure(new Unreachable("could not connect to the node at " + url + ": " + why));
             context.close();
         }
     }

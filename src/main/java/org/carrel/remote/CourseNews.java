@@ -28,7 +28,8 @@ public final class CourseNews implements AutoCloseable {
 
     public CourseNews(
             NodeId me, ScheduledExecutorService lookout, Peers peers, PeerCalls calls, SharedCourses courses) {
-        followed = new EachDoor("courses", lookout, peers, door -> talk(me, door, calls, courses), door -> {});
+        followed = new EachDoor(
+                "courses", lookout, peers, calls.reachability(), door -> talk(me, door, calls, courses), door -> {});
     }
 
     private static EachDoor.Talk talk(NodeId me, SocketAddress door, PeerCalls calls, SharedCourses courses) {

@@ -6,6 +6,7 @@ import java.time.Duration;
 import org.carrel.api.ClaimInfo;
 import org.carrel.domain.membership.Candidate;
 import org.carrel.domain.membership.MembershipClaim;
+import org.carrel.door.ErrorResponse;
 import org.carrel.door.PeerCalls;
 import org.carrel.port.Probes;
 
@@ -27,6 +28,9 @@ public final class DoorProbes implements Probes {
             return NodeCalls.CLAIM
                     .ask(calls, address, ClaimInfo.of(mine), PATIENCE)
                     .claim();
+        } catch (ErrorResponse notAMemberYet) {
+            // the node belongs to this cluster, and other calls are using the connection
+            throw notAMemberYet;
         } catch (IOException silent) {
             // candidates come from anybody: nothing may pile up
             calls.forget(address);

@@ -13,7 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.carrel.door.OtherRole;
+import org.carrel.door.ReachabilityLog;
 import org.carrel.door.Unavailable;
+import org.carrel.door.Unreachable;
 import org.carrel.port.Peers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +34,7 @@ final class EachDoor implements AutoCloseable {
 
     private final String name;
     private final Peers peers;
+    private final ReachabilityLog reachability;
     private final Function<SocketAddress, Talk> talks;
     private final Consumer<SocketAddress> gone;
     private final Map<SocketAddress, Thread> followed = new ConcurrentHashMap<>();
@@ -57,10 +60,12 @@ final class EachDoor implements AutoCloseable {
             String name,
             ScheduledExecutorService lookout,
             Peers peers,
+            ReachabilityLog reachability,
             Function<SocketAddress, Talk> talks,
             Consumer<SocketAddress> gone) {
         this.name = name;
         this.peers = peers;
+        this.reachability = reachability;
         this.talks = talks;
         this.gone = gone;
         this.looking = lookout.scheduleAtFixedRate(this::look, 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);
@@ -94,26 +99,36 @@ final class EachDoor implements AutoCloseable {
                 follow(door, talks.apply(door));
             } catch (InterruptedException closing) {
                 Thread.currentThread().interrupt();
+            } finally {
+                reachability.stopped(door, name);
             }
         });
     }
 
     private void follow(SocketAddress door, Talk talk) throws InterruptedException {
         boolean failing = false;
+        boolean warned = false;
         while (true)
             try {
                 boolean another = talk.next();
                 asked.add(door);
                 if (!another) return;
                 answering.add(door);
+                reachability.responded(door, name);
                 failing = false;
+                warned = false;
                 Thread.sleep(PAUSE);
             } catch (OtherRole unfit) {
+                reachability.responded(door, name);
                 answering.remove(door);
                 asked.add(door);
                 Thread.sleep(AFTER_OTHER_ROLE);
             } catch (IOException | IllegalArgumentException unheard) {
-                if (!failing) log.warn("{} not heard door={} cause=\"{}\"", name, door, unheard.getMessage());
+                if (unheard instanceof Unreachable cause) reachability.failed(door, name, cause);
+                else if (!warned) {
+                    log.warn("could not fetch {} from a peer door={} cause=\"{}\"", name, door, unheard.getMessage());
+                    warned = true;
+                }
                 answering.remove(door);
                 talk.failed();
                 if (failing || !(unheard instanceof Unavailable nobody && nobody.isSlow())) asked.add(door);

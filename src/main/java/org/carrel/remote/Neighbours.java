@@ -95,7 +95,7 @@ public final class Neighbours implements Views, AutoCloseable {
         this.last = new Merged(first, known, first);
         this.follower = Thread.ofVirtual().name("own-view").start(this::followOwn);
         this.publisher = Thread.ofVirtual().name("cluster-view").start(this::publish);
-        this.followed = new EachDoor("sessions", lookout, peers, this::talk, this::forget);
+        this.followed = new EachDoor("sessions", lookout, peers, calls.reachability(), this::talk, this::forget);
     }
 
     @Override
@@ -349,7 +349,8 @@ public final class Neighbours implements Views, AutoCloseable {
                 told = told.with(session.id(), session);
             }
             if (told.size() > SESSIONS_MOST)
-                throw new IllegalArgumentException("the node reported " + told.size() + " sessions, which exceeds the limit");
+                throw new IllegalArgumentException(
+                        "the node reported " + told.size() + " sessions, which exceeds the limit");
             Map<SessionId, Sample> samples =
                     RemoteSamples.heard(news.samples(), before == null ? Map.of() : before.samples, told.keySet());
             Optional<NodeId> node = Optional.of(new NodeId(news.nodeId()));

@@ -27,7 +27,8 @@ public final class NoticeNews implements AutoCloseable {
         this.me = me;
         this.calls = calls;
         this.notice = notice;
-        this.followed = new EachDoor("notices", lookout, peers, door -> () -> ask(door), door -> {});
+        this.followed =
+                new EachDoor("notices", lookout, peers, calls.reachability(), door -> () -> ask(door), door -> {});
     }
 
     private boolean ask(SocketAddress door) throws IOException, InterruptedException {

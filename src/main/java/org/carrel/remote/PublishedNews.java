@@ -16,7 +16,13 @@ public final class PublishedNews implements AutoCloseable {
 
     /// @param here this node
     public PublishedNews(NodeId me, ScheduledExecutorService lookout, Peers peers, PeerCalls calls, Node here) {
-        followed = new EachDoor("published apps", lookout, peers, door -> talk(me, door, calls, here), door -> {});
+        followed = new EachDoor(
+                "published apps",
+                lookout,
+                peers,
+                calls.reachability(),
+                door -> talk(me, door, calls, here),
+                door -> {});
     }
 
     private static EachDoor.Talk talk(NodeId me, SocketAddress door, PeerCalls calls, Node here) {

@@ -44,15 +44,16 @@ public final class SharedNews implements AutoCloseable {
     /// @param askAgain at once: there is more, or somebody waits to hear that this much is known here
     private record Told(String nodeId, String run, long position, boolean askAgain, Learning news) {}
 
-    private SharedNews(NodeId me, String name, ScheduledExecutorService lookout, Peers peers, Source source) {
+    private SharedNews(
+            NodeId me, String name, ScheduledExecutorService lookout, Peers peers, PeerCalls calls, Source source) {
         this.me = me;
         this.source = source;
-        this.followed = new EachDoor(name, lookout, peers, this::talk, door -> {});
+        this.followed = new EachDoor(name, lookout, peers, calls.reachability(), this::talk, door -> {});
     }
 
     public static SharedNews ofProofs(
             NodeId me, ScheduledExecutorService lookout, Peers peers, PeerCalls calls, SharedProofs proofs) {
-        return new SharedNews(me, "sign-outs", lookout, peers, (door, asked) -> {
+        return new SharedNews(me, "sign-outs", lookout, peers, calls, (door, asked) -> {
             Words.Proofs told = NodeCalls.PROOFS.ask(calls, door, asked, PATIENCE);
             boolean isPart = told.facts() >= SharedProofs.MOST;
             return new Told(told.nodeId(), told.run(), told.position(), isPart, () -> proofs.learn(facts(told)));
@@ -62,7 +63,7 @@ public final class SharedNews implements AutoCloseable {
     /// Who signs in waits until the other nodes have asked on.
     public static SharedNews ofUsers(
             NodeId me, ScheduledExecutorService lookout, Peers peers, PeerCalls calls, SharedUsers users) {
-        return new SharedNews(me, "users", lookout, peers, (door, asked) -> {
+        return new SharedNews(me, "users", lookout, peers, calls, (door, asked) -> {
             Words.Users told = NodeCalls.USERS.ask(calls, door, asked, PATIENCE);
             boolean isNews = !told.users().isEmpty();
             return new Told(

@@ -26,7 +26,7 @@ public final class ShutOutNews implements AutoCloseable {
         this.me = me;
         this.calls = calls;
         this.list = list;
-        this.followed = new EachDoor("revoked nodes", lookout, peers, this::talk, door -> {});
+        this.followed = new EachDoor("revoked nodes", lookout, peers, calls.reachability(), this::talk, door -> {});
     }
 
     private EachDoor.Talk talk(SocketAddress door) {
@@ -46,7 +46,8 @@ public final class ShutOutNews implements AutoCloseable {
     }
 
     private static List<Word> words(Words.ShutOut told) {
-        if (told.words().size() > ShutOutList.MOST) throw new IllegalArgumentException("the node sent too many revocations in one response");
+        if (told.words().size() > ShutOutList.MOST)
+            throw new IllegalArgumentException("the node sent too many revocations in one response");
         return told.words().stream()
                 .map(word -> new Word(new NodeId(word.node()), word.name(), word.at(), word.out(), word.signature()))
                 .toList();

@@ -9,7 +9,10 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.Encoder;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -50,13 +53,15 @@ public final class Logging {
     }
 
     /// From now on lines go to a file, so that a person at a terminal sees what is for them; errors are shown there
-    /// too.
+    /// too. `System.err` goes to the file as well, because it carries the privileged starter's log.
     /// @param file goes on with what it has, or anew when that is more than 10 MiB
     public static void aside(Path file) throws IOException {
         if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) return;
         if (Files.exists(file) && Files.size(file) > FILE_MOST) Files.delete(file);
         Files.createDirectories(file.toAbsolutePath().getParent());
+        PrintStream toFile = new PrintStream(new FileOutputStream(file.toFile(), true), true, StandardCharsets.UTF_8);
         configureAside(context, file, level(System.getenv()));
+        System.setErr(toFile);
     }
 
     static void configureAside(LoggerContext context, Path file, Level level) {
@@ -65,7 +70,9 @@ public final class Logging {
         ThresholdFilter errorsOnly = new ThresholdFilter();
         errorsOnly.setLevel(Level.ERROR.toString());
         errorsOnly.start();
-        root.getAppender(CONSOLE).addFilter(errorsOnly);
+        OutputStreamAppender<ILoggingEvent> console = (OutputStreamAppender<ILoggingEvent>) root.getAppender(CONSOLE);
+        console.addFilter(errorsOnly);
+        console.setOutputStream(System.err); // the present stream, also after `System.setErr`
         FileAppender<ILoggingEvent> kept = new FileAppender<>();
         kept.setFile(file.toString());
         add(root, kept, "file", new PlainLines());

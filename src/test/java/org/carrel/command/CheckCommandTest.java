@@ -71,7 +71,7 @@ class CheckCommandTest {
 
     @Test
     void a_name_that_nobody_has_is_told() throws Exception {
-        assertThat(check("log: plain\n", "--user", "ada")).isEqualTo("nobody here is called ada\n");
+        assertThat(check("log: plain\n", "--user", "ada")).isEqualTo("user not found: ada\n");
     }
 
     /// Else a missing account would look like a fault of the app.
@@ -85,7 +85,7 @@ class CheckCommandTest {
                         sessions: {accounts: {ada: daemon}}
                         """, "--user", "Ada"))
                 .contains("users file", "groups: stats\n", "apps: for-stats\n")
-                .contains("account of this machine: none: the account daemon", "is no person's");
+                .contains("Linux account on this node: none: the account daemon", "is no person's");
     }
 
     private UserRegister register() throws Exception {
@@ -100,8 +100,8 @@ class CheckCommandTest {
             desk.add(new UserId("ada"), Optional.empty(), Set.of("stats"));
             desk.disable(new UserId("ada"));
             assertThat(check(WITH_PROVIDER, "--user", "ada"))
-                    .startsWith("ada was added here\n  can't sign in: disabled here")
-                    .contains("apps: for-stats\n", "limits by groups: stats (");
+                    .startsWith("ada was added by an administrator\n  cannot sign in: disabled in Carrel")
+                    .contains("apps: for-stats\n", "group limits: stats (");
         }
     }
 
@@ -114,13 +114,13 @@ class CheckCommandTest {
                     .enrol(new Claims(new Subject(uni, "4711"), "Ada", Optional.of(Set.of("staff", "admin"))));
         }
         assertThat(check(WITH_PROVIDER, "--user", "ada"))
-                .contains("ada has signed in by uni (4711)", "groups: stats\n", "apps: for-stats\n");
+                .contains("ada has signed in through uni (4711)", "groups: stats\n", "apps: for-stats\n");
         assertThat(exit).isZero();
     }
 
     @Test
     void scripts_hear_that_nobody_knows_a_name_also_where_there_are_providers() throws Exception {
-        assertThat(check(WITH_PROVIDER, "--user", "ada")).startsWith("uni can't tell");
+        assertThat(check(WITH_PROVIDER, "--user", "ada")).startsWith("uni could not look up the user");
         assertThat(exit).isOne();
     }
 
@@ -148,7 +148,7 @@ class CheckCommandTest {
         Files.setAttribute(app, "unix:mode", 0700);
         assertThat(check("log: plain\n"))
                 .contains("apps.mine can't be started here: ")
-                .contains("is closed to the users of sessions: chmod o+rX " + app);
+                .contains("is not accessible to the users that sessions run as; run: chmod o+rX " + app);
         Files.setAttribute(app, "unix:mode", 0755);
         assertThat(check("log: plain\n")).doesNotContain("apps.mine can't");
     }

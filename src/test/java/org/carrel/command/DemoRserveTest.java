@@ -30,7 +30,7 @@ class DemoRserveTest {
                     .hasMessageContainingAll("port " + port, "--rserve-port 0");
             assertThat(new DemoRserve(port, false).free(said::add).port()).isZero();
         }
-        assertThat(said).singleElement().asString().contains("goes on without Rserve", "--rserve-port PORT");
+        assertThat(said).singleElement().asString().contains("continues without Rserve", "--rserve-port PORT");
     }
 
     @Test
@@ -42,6 +42,7 @@ class DemoRserveTest {
         assertThat(DemoRserve.of(Optional.of(6312)).in(demo, DemoNode.ALONE).rserve())
                 .isPresent();
         assertThat(DemoRserve.of(Optional.empty()).port()).isEqualTo(6311);
-        assertThatThrownBy(() -> DemoRserve.of(Optional.of(70_000))).hasMessageContaining("0 (none) to 65535");
+        assertThatThrownBy(() -> DemoRserve.of(Optional.of(70_000)))
+                .hasMessageContaining("between 0 (no Rserve) and 65535");
     }
 }

@@ -67,10 +67,10 @@ class ImportCommandTest {
         Path settings = directory.resolve("carrel.yaml");
         assertThatThrownBy(() -> run("shinyproxy", DEMO, "-o", settings.toString()))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("users is there already and stays as it is");
+                .hasMessageContainingAll("users already exists", "mv " + users + " " + users + ".old");
         assertThat(users).hasContent("mine");
         assertThatThrownBy(() -> run("shinyproxy", DEMO, "-o", directory + "/none/carrel.yaml"))
-                .hasMessageContaining("there is no directory " + directory + "/none");
+                .hasMessageContaining("the directory " + directory + "/none does not exist");
         assertThat(settings).doesNotExist();
     }
 

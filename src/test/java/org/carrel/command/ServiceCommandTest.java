@@ -34,7 +34,7 @@ class ServiceCommandTest {
                 while :; do sleep 0.1; done ;;
             upgrade)
                 "$here/carrel" up --take-over >/dev/null 2>&1 </dev/null &
-                echo "carrel: prepared; taking over"
+                echo "carrel: ready; taking over the connections"
                 echo "carrel: $! took over from $(cat "$here/pid"); $(cat "$here/pid") finishes 0 requests"
                 kill "$(cat "$here/pid")" ;;
             esac

@@ -45,7 +45,7 @@ class SystemdServiceTest {
                 old=$(cat "$here/current")
                 setsid "$0" up --take-over >/dev/null 2>&1 </dev/null &
                 while [ "$(cat "$here/current")" = "$old" ]; do sleep 0.1; done
-                echo "carrel: prepared; taking over"
+                echo "carrel: ready; taking over the connections"
                 echo "carrel: $! took over from $old; $old finishes 0 requests"
                 kill -USR1 "$old" ;;
             esac

@@ -28,7 +28,8 @@ class WarmCommandTest {
         } finally {
             System.setErr(usual);
         }
-        assertThat(errors.toString(StandardCharsets.UTF_8)).doesNotContain("broke off");
+        assertThat(errors.toString(StandardCharsets.UTF_8))
+                .doesNotContain("startup cache failed", "before the upgrade failed");
         Files.delete(beside); // nothing is in it
         assertThat(children()).isEqualTo(children);
     }

@@ -330,7 +330,7 @@ class DoorTest {
         Trust gateway = owner;
         assertThatThrownBy(() -> connect(new InetSocketAddress("127.0.0.1", 1), gateway, ADA, ADAS))
                 .hasRootCauseMessage(
-                        "no connection to the door /127.0.0.1:1: finishConnect(..) failed with error(-111): Connection refused: /127.0.0.1:1");
+                        "could not connect to the node at /127.0.0.1:1: finishConnect(..) failed with error(-111): Connection refused: /127.0.0.1:1");
     }
 
     private Door door(DoorLimits limits) throws IOException {

@@ -143,7 +143,7 @@ class JoinTest {
         assertThat(renewal.renew(request, Set.of(Role.AGENT))).isNotEmpty();
         assertThatIOException()
                 .isThrownBy(() -> sessions(calls))
-                .withMessageContaining("/v1/sessions is asked by nodes with the role gateway");
+                .withMessageContaining("/v1/sessions requires the role gateway");
     }
 
     @Test
@@ -151,7 +151,7 @@ class JoinTest {
         JoinToken token = invite();
         JoinCall.join(newcomer(token, "joined"), temp.resolve("key2"));
         audited.clear();
-        assertRefused(token, "used already");
+        assertRefused(token, "already been used");
         assertThat(audited).singleElement().satisfies(entry -> {
             assertThat(entry.outcome()).contains("used");
             assertThat(entry.more()).containsEntry("token", token.id());
@@ -177,7 +177,7 @@ class JoinTest {
                 token.secret(),
                 token.expires(),
                 List.of("127.0.0.1:" + trap.address().getPort()));
-        assertRefused(misled, "isn't of the token's cluster");
+        assertRefused(misled, "belongs to a different cluster than the token");
         assertThat(audited).as("nothing was said to it").isEmpty();
         assertThat(JoinCall.join(newcomer(token, "joined"), temp.resolve("key2"))
                         .value())
@@ -193,7 +193,7 @@ class JoinTest {
                 "0".repeat(32),
                 InstantSource.system().instant(),
                 doors());
-        assertRefused(guessed, "didn't take this machine");
+        assertRefused(guessed, "did not accept this machine's invitation");
         assertThat(audited).isEmpty();
     }
 

@@ -8,9 +8,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,7 +32,7 @@ class DemoNodesTest {
     @Test
     void what_runs_on_another_node_is_used_at_the_first_and_ends_with_the_demo() throws Exception {
         List<ProcessHandle> others;
-        try (RunningCarrel carrel = RunningCarrel.demoAt(threePorts(), "--nodes", "3")) {
+        try (RunningCarrel carrel = RunningCarrel.quietDemoAt(threePorts(), "--nodes", "3")) {
             RunningCarrel.await(
                     "the demo says where its nodes are",
                     () -> OTHER.matcher(carrel.outputText()).results().count() == 2);
@@ -69,8 +71,27 @@ class DemoNodesTest {
                     .filteredOn(line -> line.startsWith("ada "))
                     .hasSize(1);
             assertThat(carrel.state().resolve("demo/n2/uids")).doesNotExist();
+            assertQuiet(carrel);
         }
         assertThat(others).noneMatch(ProcessHandle::isAlive);
+    }
+
+    /// The script `carrel` may add two lines to the output, which must not exceed 25.
+    private static void assertQuiet(RunningCarrel carrel) throws Exception {
+        RunningCarrel.await(
+                "all nodes are up", () -> carrel.nodeStates().equals(Map.of("n1", "up", "n2", "up", "n3", "up")));
+        assertThat(carrel.outputText().lines().toList())
+                .hasSizeLessThanOrEqualTo(23)
+                .noneMatch(line -> line.contains(" INFO ") || line.contains(" WARN "))
+                .endsWith(
+                        "  Carrel is at   " + carrel.portal() + "/",
+                        "  Sign in as     ada, ben, admin",
+                        "  Password       " + RunningCarrel.PASSWORD);
+        for (String node : List.of("n1", "n2", "n3")) {
+            Path log = carrel.state().resolve("demo/" + node + "/output");
+            assertThat(carrel.outputText()).contains(log.toString());
+            assertThat(Files.readString(log)).contains(" INFO ").doesNotContain(" WARN ", " ERROR ");
+        }
     }
 
     @Test

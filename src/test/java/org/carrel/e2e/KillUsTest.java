@@ -11,13 +11,13 @@ import org.junit.jupiter.api.Test;
 /// `carrel demo --kill-us`, as its visitor sees it: Carrel dies again and again, the session doesn't.
 @Tag("slow")
 class KillUsTest {
-    private static final Pattern SURVIVED =
-            Pattern.compile("killed (\\d+) with -9 · back as (\\d+) after [0-9.]+ s · 1 of 1 sessions go on");
-    private static final Pattern FAREWELL = Pattern.compile("killed [1-9]\\d* times, .* sessions that went on: ");
+    private static final Pattern SURVIVED = Pattern.compile(
+            "killed process (\\d+) with -9 · restarted as (\\d+) in [0-9.]+ s · 1 of 1 sessions survived");
+    private static final Pattern FAREWELL = Pattern.compile("killed [1-9]\\d* times, .* sessions that survived: ");
 
     @Test
     void says_what_survived_each_kill() throws Exception {
-        RunningCarrel carrel = RunningCarrel.demo("--kill-us", "8");
+        RunningCarrel carrel = RunningCarrel.quietDemo("--kill-us", "8");
         try (carrel) {
             JsonNode session = patiently(carrel);
             RunningCarrel.await("a kill", () -> survived(carrel).count() >= 1);
@@ -31,7 +31,7 @@ class KillUsTest {
             RunningCarrel.await(
                     "the demo's end to be the end of its sessions",
                     () -> !ProcessHandle.of(pid).map(ProcessHandle::isAlive).orElse(false));
-            assertThat(carrel.outputText()).containsPattern(FAREWELL);
+            assertThat(carrel.outputText()).containsPattern(FAREWELL).doesNotContain(" INFO ", " WARN ");
         }
     }
 

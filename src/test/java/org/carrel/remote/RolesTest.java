@@ -108,7 +108,7 @@ class RolesTest {
                         .as("%s asks %s", role, call.path())
                         .isThrownBy(() -> ask(calls, call))
                         .withMessageContaining("403")
-                        .withMessageContaining("certificate of this one says " + role.word());
+                        .withMessageContaining("certificate only grants " + role.word());
                 assertThat(answered).isEmpty();
             }
         }

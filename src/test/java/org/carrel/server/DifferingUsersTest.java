@@ -22,7 +22,7 @@ class DifferingUsersTest {
         FileUsers here = file(Map.of("ada", "1", "ben", "2", "cyd", "3"));
         FileUsers there = file(Map.of("ada", "1", "ben", "9", "dan", "4"));
         assertThat(DifferingUsers.trouble(N2, here, there).what())
-                .isEqualTo("the users file of n2 is another one than here; it differs in ben, cyd, dan");
+                .isEqualTo("the users file on n2 differs from the one on this node; affected users: ben, cyd, dan");
     }
 
     @Test
@@ -32,6 +32,6 @@ class DifferingUsersTest {
                 .collect(Collectors.toMap("u%05d"::formatted, String::valueOf));
         FileUsers none = file(Map.of("x", "1"));
         assertThat(DifferingUsers.trouble(N2, file(many), none).what())
-                .endsWith("it differs in u00000, u00001, u00002, u00003, u00004 and 9995 more");
+                .endsWith("affected users: u00000, u00001, u00002, u00003, u00004 and 9995 more");
     }
 }

@@ -26,7 +26,7 @@ class LaunchersTest {
     void as_root_nothing_is_launched_with_roots_own_uid_whatever_was_begun_ahead() throws Exception {
         Settings settings = settings();
         try (Launchers launchers = Launchers.begin(Optional.empty(), settings, temp.resolve("uids"))) {
-            assertThatThrownBy(launchers::launcher).hasMessageContaining("root has not been given up");
+            assertThatThrownBy(launchers::launcher).hasMessageContaining("root privileges have not been dropped");
         }
     }
 

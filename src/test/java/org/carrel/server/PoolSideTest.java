@@ -36,8 +36,7 @@ class PoolSideTest {
         assertThat(PoolSide.troubles(pools, pools)).isEmpty();
         assertThat(PoolSide.troubles(pools, List.of()))
                 .extracting(Trouble::what)
-                .contains("this node can't manage the pool warm: it isn't a gateway, and neither machines nor the other"
-                        + " nodes would heed it");
+                .contains("this node cannot manage the pool warm because it does not have the gateway role");
     }
 
     /// As `carrel join` leaves it after `carrel invite --roles agent`.

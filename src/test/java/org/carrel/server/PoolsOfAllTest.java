@@ -119,8 +119,9 @@ class PoolsOfAllTest {
     void a_pool_that_nobody_manages_is_no_pool() {
         assertThat(catchThrowable(() -> all.want("lab", ADA)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("no node's settings name one");
+                .hasMessageContaining("no pools are configured on any node");
         members.sees(Members.node(2, State.UP, 1, MANAGES));
-        assertThat(catchThrowable(() -> all.want("lap", ADA))).hasMessage("there is no pool \"lap\"; there are lab");
+        assertThat(catchThrowable(() -> all.want("lap", ADA)))
+                .hasMessage("pool \"lap\" not found; available pools: lab");
     }
 }

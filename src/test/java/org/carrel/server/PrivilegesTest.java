@@ -23,7 +23,8 @@ class PrivilegesTest {
 
     @Test
     void root_is_not_a_user_to_drop_to() {
-        assertThatThrownBy(() -> Privileges.dropTo(0, NOBODY)).hasMessageContaining("will not drop to uid 0");
+        assertThatThrownBy(() -> Privileges.dropTo(0, NOBODY))
+                .hasMessageContaining("refusing to drop privileges to uid 0");
         assertThatThrownBy(() -> Privileges.dropTo(NOBODY, 0)).hasMessageContaining("gid 0");
     }
 

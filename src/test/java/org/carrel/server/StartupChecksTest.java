@@ -43,7 +43,7 @@ class StartupChecksTest {
         Path file = Files.createFile(temporary.resolve("file"));
         assertThatThrownBy(() -> StartupChecks.look(settings(file, 0), WORDS, List.of()))
                 .isInstanceOf(StartException.class)
-                .hasMessageContainingAll("nothing can be written in " + file, "--state DIR");
+                .hasMessageContainingAll("could not write to " + file, "--state DIR");
     }
 
     @Test
@@ -56,7 +56,10 @@ class StartupChecksTest {
             assertThatThrownBy(() -> StartupChecks.look(settings, WORDS, List.of()))
                     .isInstanceOf(StartException.class)
                     .hasMessageContainingAll(
-                            "another Carrel uses " + settings.stateDirectory(), "carrel upgrade", "--state DIR");
+                            "already running with the state directory " + settings.stateDirectory(),
+                            "systemctl reload carrel",
+                            "carrel upgrade",
+                            "--state DIR");
         } finally {
             other.getOutputStream().close();
             other.waitFor();
@@ -78,9 +81,9 @@ class StartupChecksTest {
     void a_users_file_must_be_there_and_be_a_file() throws Exception {
         Path file = temporary.resolve("users");
         assertThatThrownBy(() -> StartupChecks.users(file))
-                .hasMessageContainingAll("there is no users file", "htpasswd");
+                .hasMessageContainingAll("the users file " + file + " does not exist", "carrel user add");
         Files.createDirectory(file);
-        assertThatThrownBy(() -> StartupChecks.users(file)).hasMessageContaining("isn't a file");
+        assertThatThrownBy(() -> StartupChecks.users(file)).hasMessageContaining("is not a regular file");
         Files.delete(file);
         Files.createFile(file);
         StartupChecks.users(file);
