@@ -2,7 +2,7 @@
 Name: carrel
 Version: %{carrel_version}
 Release: 1
-Summary: Shiny, Jupyter and RStudio for everybody, at one web address
+Summary: Multi-user server for Shiny, Jupyter and RStudio sessions
 License: Apache-2.0 AND GPL-2.0-only WITH Classpath-exception-2.0
 AutoReqProv: no
 Requires: glibc >= %{glibc}, util-linux, shadow-utils
@@ -20,8 +20,8 @@ Suggests: python3
 %global __os_install_post %{nil}
 
 %description
-People sign in and start sessions of R and Python of their own, on one machine or many. Sessions go on while Carrel is
-restarted or upgraded. A Java of its own is in the package.
+Users sign in at one web address and start their own R and Python sessions, on one server or a cluster. Sessions keep
+running while Carrel is restarted or upgraded. The package includes its own Java runtime.
 
 %install
 cp -a %{tree}/. %{buildroot}/

@@ -60,7 +60,7 @@ if [ -f "$rpm" ]; then
         "$(rpm -qp --qf '[%{FILEMODES:perms} %{FILENAMES}\n]' "$rpm" | grep -v ^d | cut -d' ' -f2 | sort)"
     equal 'and leaves changed settings alone' /etc/default/carrel "$(rpm -qpc "$rpm")"
 else
-    echo 'package: left out: looks at the .rpm need rpmbuild'
+    echo 'package: skipped the .rpm tests: rpmbuild is not installed'
 fi
 
 first=$(cat "$box/made/"* | cksum)

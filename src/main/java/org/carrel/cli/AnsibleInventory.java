@@ -34,7 +34,7 @@ final class AnsibleInventory {
                 .sorted(Map.Entry.comparingByKey())
                 .forEach(host -> {
                     if (hosts.put(host.getKey(), host.getValue()) != null)
-                        throw new IllegalArgumentException("two nodes are called " + host.getKey());
+                        throw new IllegalArgumentException("two nodes have the name " + host.getKey());
                     String state = String.valueOf(host.getValue().get("carrel_state"));
                     groups.get(ALL).add(host.getKey());
                     groups.computeIfAbsent(group(state), _ -> new ArrayList<>()).add(host.getKey());
@@ -77,7 +77,7 @@ final class AnsibleInventory {
 
     private static Map.Entry<String, Map<String, Object>> named(NodeInfo node, boolean here) {
         if (!NAME.matcher(node.name()).matches())
-            throw new IllegalArgumentException("\"" + Formatting.clean(node.name()) + "\" is no name of a node");
+            throw new IllegalArgumentException("\"" + Formatting.clean(node.name()) + "\" is not a valid node name");
         return Map.entry(node.name(), variables(node, here));
     }
 

@@ -17,12 +17,12 @@ import picocli.CommandLine.Parameters;
 /// `carrel apps`, `carrel apps APP`
 @Command(
         name = "apps",
-        description = "Lists the apps you may start.",
+        description = "List the apps that you can start.",
         footer = {
             "",
             "Example:",
             "  carrel apps --json",
-            "  carrel apps notebook  what there is to choose of it, and how soon a session would begin"
+            "  carrel apps notebook  list the app's options and their availability"
         })
 final class AppsCommand implements Callable<Integer> {
     private final CommandEnvironment environment;
@@ -30,7 +30,7 @@ final class AppsCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(arity = "0..1", paramLabel = "APP", description = "Lists what this one lets you choose.")
+    @Parameters(arity = "0..1", paramLabel = "APP", description = "List the options that you can choose when you start this app.")
     Optional<String> app = Optional.empty();
 
     AppsCommand(CommandEnvironment environment) {
@@ -42,7 +42,7 @@ final class AppsCommand implements Callable<Integer> {
         if (app.isPresent()) return choices(app.get());
         List<AppInfo> apps = server.client(environment).list(ApiWords.APPS, AppInfo.class);
         if (server.json) environment.out().println(Json.pretty(Map.of("items", apps)));
-        else if (apps.isEmpty()) environment.out().println("There are no apps for you.");
+        else if (apps.isEmpty()) environment.out().println("No apps are available to you.");
         else
             Formatting.table(
                             List.of("APP", "KIND", "TITLE", "USUAL START", "STATE"),
@@ -54,11 +54,11 @@ final class AppsCommand implements Callable<Integer> {
 
     private int choices(String name) throws IOException, Failure {
         if (!name.matches("[a-z0-9][a-z0-9_-]{0,39}"))
-            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(name) + "\" is no name of an app.");
+            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(name) + "\" is not a valid app name.");
         List<ChoiceInfo> choices =
                 server.client(environment).list(ApiWords.APPS + "/" + name + "/choices", ChoiceInfo.class);
         if (server.json) environment.out().println(Json.pretty(Map.of("items", choices)));
-        else if (choices.isEmpty()) environment.out().println("There is nothing to choose of " + name + ".");
+        else if (choices.isEmpty()) environment.out().println("The app " + name + " has no options to choose from.");
         else
             Formatting.table(
                             List.of("CHOOSE", "TITLE", "CORES", "MEMORY", "GPUS", "NOW"),
@@ -78,7 +78,7 @@ final class AppsCommand implements Callable<Integer> {
                 Formatting.bytes(option.memoryBytes()),
                 Integer.toString(option.gpus()),
                 Optional.ofNullable(option.obstacle())
-                        .or(() -> Optional.ofNullable(option.place()).map(place -> "full; " + place + ". in line"))
+                        .or(() -> Optional.ofNullable(option.place()).map(place -> "full; position " + place + " in the queue"))
                         .orElse("room"));
     }
 

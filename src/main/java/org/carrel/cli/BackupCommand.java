@@ -26,11 +26,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "backup",
         description = {
-            "Write everything that makes this cluster into one encrypted file, while it is in use: settings, keys, people,"
-                    + " tokens, apps, the ledger and users' files, of all machines.",
-            "`carrel restore` makes a cluster of it; age opens it too (age-encryption.org).",
-            "Only for root, or the user Carrel runs as, on one of its machines. Exit code 5: the file is of use, but a"
-                    + " machine or a part is missing; standard error says which."
+            "Back up the whole cluster to one encrypted file.", "The backup contains the settings, keys, users, tokens, apps, usage ledger and home" + " directories of all nodes. The cluster can stay in use during the backup.",
+            "Restore a backup with `carrel restore`, or decrypt the file with age (age-encryption.org).",
+            "Run this command on a node, as root or as the user that Carrel runs as." + " Exit code 5 after the file is written means that the backup is usable" + " but incomplete; standard error lists the missing nodes or parts."
         },
         footer = {
             "",
@@ -47,19 +45,19 @@ final class BackupCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "FILE", description = "Where to write it; must not be there yet.")
+    @Parameters(paramLabel = "FILE", description = "Backup file to create. The file must not already exist.")
     Path file = Path.of("");
 
     @Option(
             names = "--recipient",
             paramLabel = "KEY",
-            description = "Public key that it is encrypted for, as age-keygen prints it, instead of a passphrase.")
+            description = "Encrypt the backup with this public key (from age-keygen) instead of a passphrase.")
     Optional<String> recipient = Optional.empty();
 
     @Option(
             names = "--passphrase-file",
             paramLabel = "FILE",
-            description = "Holds the passphrase, a line; else it is asked for.")
+            description = "Read the passphrase from this file instead of prompting for it.")
     Optional<Path> passphrase = Optional.empty();
 
     BackupCommand(CommandEnvironment environment) {
@@ -69,8 +67,8 @@ final class BackupCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, Failure {
         if (recipient.isPresent() && passphrase.isPresent())
-            throw new Failure(Exit.USAGE, "Choose one of --recipient and --passphrase-file.");
-        if (Files.exists(file)) throw new Failure(Exit.USAGE, file + " is there already; name another file.");
+            throw new Failure(Exit.USAGE, "--recipient and --passphrase-file cannot be used together.");
+        if (Files.exists(file)) throw new Failure(Exit.USAGE, file + " already exists. Choose another file name.");
         ApiClient client = server.client(environment);
         Lock lock = recipient.isPresent()
                 ? Lock.of(recipient.get())
@@ -79,7 +77,7 @@ final class BackupCommand implements Callable<Integer> {
         long bytes = Files.size(file);
         if (server.json)
             environment.out().println(Json.pretty(Map.of("file", file.toString(), "bytes", bytes, "missing", missing)));
-        else environment.out().println("Wrote " + file + ", " + Formatting.bytes(bytes) + ".");
+        else environment.out().println("Wrote " + file + " (" + Formatting.bytes(bytes) + ").");
         for (String what : missing) environment.err().println("missing: " + Formatting.clean(what));
         return missing.isEmpty() ? Exit.OK.code() : Exit.UNAVAILABLE.code();
     }
@@ -113,7 +111,7 @@ final class BackupCommand implements Callable<Integer> {
             bytes += piece.bytes().length;
             if (piece.last()) return piece.missing();
             if (environment.terminal() && bytes % SAID_EVERY == 0 && piece.bytes().length > 0)
-                environment.err().println(Formatting.bytes(bytes) + " so far");
+                environment.err().println(Formatting.bytes(bytes) + " written so far");
         }
     }
 }

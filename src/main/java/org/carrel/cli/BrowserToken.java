@@ -28,7 +28,7 @@ record BrowserToken(ServerOptions server, CommandEnvironment environment) {
     /// @param address where browsers reach Carrel, too
     TokenAnswer make(ServerAddress address, TokenRequest wanted) throws IOException, Failure, InterruptedException {
         if (address instanceof ServerAddress.Local)
-            throw new Failure(Exit.USAGE, "say with --url where your browser reaches Carrel");
+            throw new Failure(Exit.USAGE, "--browser needs Carrel's web address. Specify the address with --url.");
         byte[] random = new byte[32];
         new SecureRandom().nextBytes(random);
         String token = "carrel_" + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
@@ -37,16 +37,14 @@ record BrowserToken(ServerOptions server, CommandEnvironment environment) {
         long seconds = Objects.requireNonNullElse(wanted.expiresIn(), DAY);
         environment
                 .err()
-                .println("Open this page, and say yes if it shows " + digest.substring(0, SHOWN) + ":\n  "
-                        + address.text() + "/account?token=" + digest + "&scopes=" + String.join(",", scopes)
-                        + "&expires=" + seconds);
+                .println("Open this page, and approve the request if the page shows the code " + digest.substring(0, SHOWN) + ":\n  " + address.text() + "/account?token=" + digest + "&scopes=" + String.join(",", scopes) + "&expires=" + seconds);
         ApiClient client = server.trusting(ApiClient.withToken(address, token), environment);
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (!holds(client)) {
             if (System.nanoTime() > deadline)
                 throw new Failure(
                         Exit.NOT_SIGNED_IN,
-                        "nobody said yes on that page for " + PATIENCE.toMinutes() + " minutes; run this again");
+                        "The token request was not approved within " + PATIENCE.toMinutes() + " minutes. Run the command again.");
             Thread.sleep(PAUSE);
         }
         return new TokenAnswer(

@@ -18,11 +18,11 @@ import picocli.CommandLine.Spec;
 /// `carrel`: the root of the command line. `main` adds the commands that need more than the REST interface.
 @Command(
         name = "carrel",
-        description = "Your own R Shiny or Jupyter session on a machine, and never lose it.",
+        description = "Run Shiny, Jupyter and RStudio sessions for many users.",
         mixinStandardHelpOptions = true,
         versionProvider = CarrelCommand.Version.class,
         synopsisSubcommandLabel = "COMMAND",
-        footer = {"", "Example:", "  carrel demo", "", "Help on a command: carrel COMMAND --help"})
+        footer = {"", "Example:", "  carrel demo", "", "For help on a command, run: carrel COMMAND --help"})
 public final class CarrelCommand implements Runnable {
     @Spec
     CommandSpec spec = CommandSpec.create();
@@ -33,7 +33,7 @@ public final class CarrelCommand implements Runnable {
         this.environment = environment;
     }
 
-    /// @param more  commands of other rooms by name, each with `@Command`; shown first
+    /// @param more  commands of other rooms by name, each with `@Command`
     /// @param words of the command line
     /// @return the exit code
     public static int execute(CommandEnvironment environment, Map<String, Supplier<Object>> more, String... words) {
@@ -74,6 +74,7 @@ public final class CarrelCommand implements Runnable {
         CommandLine line = new CommandLine(new CarrelCommand(environment));
         commands.forEach((name, command) -> line.addSubcommand(name, command.get()));
         for (CommandLine command : line.getSubcommands().values()) describe(command);
+        CommandGroups.apply(line);
         line.setOut(new PrintWriter(environment.out(), true));
         line.setErr(new PrintWriter(environment.err(), true));
         line.setColorScheme(CommandLine.Help.defaultColorScheme(
@@ -131,7 +132,7 @@ public final class CarrelCommand implements Runnable {
     private static ErrorSentences.Asked asked(CommandLine command, CommandEnvironment environment) {
         for (CommandSpec mixin : command.getCommandSpec().mixins().values())
             if (mixin.userObject() instanceof ServerOptions serverOptions) return serverOptions.asked(environment);
-        return new ErrorSentences.Asked("its address", Optional.empty(), "carrel token --save");
+        return new ErrorSentences.Asked("the configured address", Optional.empty(), "carrel token --save");
     }
 
     static final class Version implements IVersionProvider {

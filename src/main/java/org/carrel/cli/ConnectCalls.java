@@ -98,7 +98,7 @@ final class ConnectCalls {
             if (progress.code() == 0) return;
             throw new Failure(
                     Exit.FAILED,
-                    "The deploy failed: " + Formatting.clean(Objects.requireNonNullElse(progress.error(), "")));
+                    "The deployment failed: " + Formatting.clean(Objects.requireNonNullElse(progress.error(), "")));
         }
     }
 
@@ -113,7 +113,6 @@ final class ConnectCalls {
         }
         throw new Failure(
                 Exit.UNAVAILABLE,
-                "Carrel at " + client.address().text() + " no longer answers. The deploy may go on there;"
-                        + " see what came of it with: carrel published");
+                "Carrel at " + client.address().text() + " stopped responding. The deployment may still be" + " running. To check the result, run: carrel published");
     }
 }

@@ -19,7 +19,7 @@ abstract class DrainCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "NODE", description = "Its name, as `carrel nodes` shows it.")
+    @Parameters(paramLabel = "NODE", description = "Name of the node, as shown by `carrel nodes`.")
     String name = "";
 
     private DrainCommand(CommandEnvironment environment, String word, String said) {
@@ -30,28 +30,28 @@ abstract class DrainCommand implements Callable<Integer> {
 
     @Command(
             name = "drain",
-            description = "No new sessions on a machine; the present ones go on. Kept over restarts.",
+            description = {"Stop placing new sessions on a node.", "Running sessions continue. The node stays drained after a restart."},
             footer = {"", "Example:", "  carrel drain n3"})
     static final class On extends DrainCommand {
         On(CommandEnvironment environment) {
-            super(environment, "drain", " takes no new sessions. When it is empty, it can be stopped.");
+            super(environment, "drain", " no longer accepts new sessions. You can shut the node down once its sessions have ended.");
         }
     }
 
     @Command(
             name = "undrain",
-            description = "New sessions on a drained machine again.",
+            description = "Allow new sessions on a drained node again.",
             footer = {"", "Example:", "  carrel undrain n3"})
     static final class Off extends DrainCommand {
         Off(CommandEnvironment environment) {
-            super(environment, "undrain", " takes new sessions again.");
+            super(environment, "undrain", " accepts new sessions again.");
         }
     }
 
     @Override
     public Integer call() throws IOException, Failure {
         if (!name.matches("[a-z0-9-]{1,63}"))
-            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(name) + "\" is no name of a node.");
+            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(name) + "\" is not a valid node name.");
         NodeInfo node =
                 server.client(environment).post(ApiWords.NODES + "/" + name + "/" + word, Map.of(), NodeInfo.class);
         if (server.json) environment.out().println(Json.pretty(node));
@@ -60,6 +60,6 @@ abstract class DrainCommand implements Callable<Integer> {
     }
 
     private static String left(NodeInfo node) {
-        return node.sessions() == 0 ? " It is empty." : " Sessions left: " + node.sessions() + ".";
+        return node.sessions() == 0 ? " No sessions are left." : " Sessions left: " + node.sessions() + ".";
     }
 }

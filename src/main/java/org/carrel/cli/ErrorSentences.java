@@ -38,20 +38,20 @@ final class ErrorSentences {
             case ApiException answer when answer.status() == 401 -> unproved(asked);
             case ApiException answer
             when answer.status() / 100 == 3 ->
-                asked.server() + ": " + said(answer) + "; name that address with --url or CARREL_URL";
+                asked.server() + ": " + said(answer) + ". Specify the new address with --url or CARREL_URL.";
             case ApiException answer -> said(answer) + right(answer, asked);
             case ConnectException none -> unreachable(asked);
             case NoRouteToHostException none -> unreachable(asked);
-            case UnknownHostException none -> "there is no host of that name: " + asked.server();
-            case SocketTimeoutException none -> "Carrel at " + asked.server() + " didn't answer in time";
+            case UnknownHostException none -> "Could not resolve the host name in " + asked.server();
+            case SocketTimeoutException none -> "The request to Carrel at " + asked.server() + " timed out.";
             case SocketException broken -> unreachable(asked) + " (" + broken.getMessage() + ")";
             case SSLException refused -> encryption(refused, asked);
-            case NoSuchFileException absent -> "there is no file " + Formatting.clean(String.valueOf(absent.getFile()));
+            case NoSuchFileException absent -> "File not found: " + Formatting.clean(String.valueOf(absent.getFile()));
             case AccessDeniedException closed ->
-                "you may not use " + Formatting.clean(String.valueOf(closed.getFile()));
+                "Permission denied: " + Formatting.clean(String.valueOf(closed.getFile()));
             case FileSystemException file
             when file.getReason() != null -> Formatting.clean(file.getFile() + ": " + file.getReason());
-            case CharacterCodingException other -> "what was read is not text in UTF-8";
+            case CharacterCodingException other -> "The input is not valid UTF-8 text.";
             case IOException broken when broken.getMessage() != null -> broken.getMessage();
             default -> thrown.getMessage() == null ? thrown.toString() : thrown.getMessage();
         };
@@ -71,9 +71,8 @@ final class ErrorSentences {
 
     private static String unproved(Asked asked) {
         return asked.token()
-                        .map(where -> "the token in " + where + " doesn't hold at " + asked.server()
-                                + ": it has ended, was revoked, or is another server's.\nGet a new one with: ")
-                        .orElse(asked.server() + " wants to know who you are.\nGet a token with: ")
+                        .map(where -> "The token in " + where + " is not valid for " + asked.server() + ". The token has expired, was revoked, or belongs to" + " another server.\nTo get a new token, run: ")
+                        .orElse(asked.server() + " requires authentication.\nTo get a token, run: ")
                 + asked.get();
     }
 
@@ -87,27 +86,25 @@ final class ErrorSentences {
 
     /// The next step of who may more than the token at hand.
     static String withRight(String scope, String get) {
-        return "Who may do that gets a token for it with: " + get.replaceAll(" --scope .*", "") + " --scope "
+        return "If your account has this permission, get a token with the required scope: " + get.replaceAll(" --scope .*", "") + " --scope "
                 + (scope.equals("use") ? scope : "use," + scope);
     }
 
     private static String unreachable(Asked asked) {
-        return "can't reach Carrel at " + asked.server()
-                + "; is it running? Another address is given by --url or CARREL_URL";
+        return "Could not connect to Carrel at " + asked.server() + ". Check that Carrel is running, or specify another address with --url or CARREL_URL";
     }
 
     private static String encryption(SSLException refused, Asked asked) {
         for (Throwable cause = refused; cause != null; cause = cause.getCause()) {
             String what = String.valueOf(cause.getMessage());
             if (what.contains("PKIX path building"))
-                return "this machine doesn't know who signed the certificate of " + asked.server()
-                        + ".\nIf it is your own, name it: --ca FILE, or CARREL_CA, or put it at ~/.config/carrel/ca.pem";
+                return "The certificate of " + asked.server() + " is not signed by a trusted certificate authority.\nIf you trust the issuer, specify its" + " certificate with --ca FILE or CARREL_CA, or save it as ~/.config/carrel/ca.pem";
             if (cause instanceof CertificateException && what.startsWith("No "))
-                return "the certificate of " + asked.server() + " is for another name: " + what;
+                return "The certificate of " + asked.server() + " does not match the host name: " + what;
             if (what.contains("Unsupported or unrecognized SSL message"))
-                return asked.server() + " speaks without encryption; write http:// instead of https://";
+                return asked.server() + " does not use TLS. Use http:// instead of https:// in the address.";
         }
-        return "no encrypted connection to " + asked.server() + ": " + refused.getMessage();
+        return "Could not establish a TLS connection to " + asked.server() + ": " + refused.getMessage();
     }
 
     private static Map<String, String> commands() {

@@ -9,12 +9,12 @@ import org.carrel.api.ApiException;
 
 /// Exit codes that scripts can trust.
 enum Exit {
-    OK(0, "done"),
-    FAILED(1, "it failed; standard error says why"),
-    USAGE(2, "the command line, or what it asks for, is wrong"),
-    NOT_SIGNED_IN(3, "no token, one that doesn't hold, or one that may not do this"),
-    NOT_FOUND(4, "no such app, session, machine or user"),
-    UNAVAILABLE(5, "full, draining, or the server can't be reached: try again later");
+    OK(0, "success"),
+    FAILED(1, "the command failed; see standard error for the reason"),
+    USAGE(2, "invalid arguments or invalid request"),
+    NOT_SIGNED_IN(3, "the token is missing, is invalid, or lacks the required permission"),
+    NOT_FOUND(4, "app, session, node or user not found"),
+    UNAVAILABLE(5, "the server is full, draining or unreachable; try again later");
 
     private final int code;
     private final String meaning;

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 /// `carrel extend ID|APP`
 @Command(
         name = "extend",
-        description = "Keeps a session running that nobody uses just now: its idle time begins anew.",
+        description = "Keep an idle session running by resetting its idle timeout.",
         footer = {"", "Example:", "  carrel extend notebook"})
 final class ExtendCommand implements Callable<Integer> {
     private final CommandEnvironment environment;
@@ -24,10 +24,10 @@ final class ExtendCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "ID|APP", description = "Id of the session, or the app when you have one session of it.")
+    @Parameters(paramLabel = "ID|APP", description = "Session ID, or the app name if you have only one session of that app.")
     String word = "";
 
-    @Option(names = "--name", paramLabel = "NAME", description = "Name of the session, when you have several.")
+    @Option(names = "--name", paramLabel = "NAME", description = "Session name, if you have several sessions of the app.")
     Optional<String> name = Optional.empty();
 
     ExtendCommand(CommandEnvironment environment) {
@@ -42,11 +42,10 @@ final class ExtendCommand implements Callable<Integer> {
         if (Boolean.TRUE.equals(session.stopsAnyway()) && session.stopsAt() != null && "warn".equals(session.verdict()))
             throw new Failure(
                     Exit.FAILED,
-                    "It can't be kept longer: " + Formatting.clean(String.valueOf(session.reason()))
-                            + ". Save your work.");
+                    "The session cannot be extended: " + Formatting.clean(String.valueOf(session.reason())) + ". Save your work.");
         SessionInfo now = client.post(ApiWords.SESSIONS + "/" + session.id() + "/extend", Map.of(), SessionInfo.class);
         if (server.json) environment.out().println(Json.pretty(now));
-        else environment.out().println("It stays open; the time starts anew.");
+        else environment.out().println("Extended the session. Its idle timeout has been reset.");
         return Exit.OK.code();
     }
 }

@@ -20,10 +20,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "forget",
         description = {
-            "Takes a machine that never comes back off every node's list.",
-            "With --revoke it is shut out as well, at once and whether or not it is out of reach: no node lets it in any"
-                    + " more. If it holds a copy of the cluster's key, make a new key: it could make itself another"
-                    + " identity."
+            "Remove a node from the cluster, or revoke its access.",
+            "Without options, remove a node that is permanently" + " gone from the node list of every other node.", "With --revoke, all nodes also refuse connections from the node immediately, even" + " if it is still running. If the revoked node has a copy of the cluster key," + " create a new key; otherwise the node could rejoin under a new identity."
         },
         footer = {
             "",
@@ -42,7 +40,7 @@ final class ForgetCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "NODE",
             arity = "0..1",
-            description = "Its name, as `carrel nodes` shows it; with --revoke and --undo also its id.")
+            description = "Name of the node, as shown by `carrel nodes`. With" + " --revoke or --undo, you can also give the node ID.")
     String name = "";
 
     @ArgGroup
@@ -50,17 +48,17 @@ final class ForgetCommand implements Callable<Integer> {
 
     /// at most one of them
     static final class What {
-        @Option(names = "--revoke", description = "Shut it out: no node lets it in any more.")
+        @Option(names = "--revoke", description = "Revoke the node, so that all other nodes refuse its connections.")
         boolean revoke;
 
-        @Option(names = "--undo", description = "Let it in again.")
+        @Option(names = "--undo", description = "Allow a revoked node to connect again.")
         boolean undo;
 
-        @Option(names = "--list", description = "List the machines that are shut out.")
+        @Option(names = "--list", description = "List the revoked nodes.")
         boolean list;
     }
 
-    @Option(names = "--yes", description = "Don't ask.")
+    @Option(names = "--yes", description = "Skip the confirmation prompt.")
     boolean yes;
 
     ForgetCommand(CommandEnvironment environment) {
@@ -71,9 +69,9 @@ final class ForgetCommand implements Callable<Integer> {
     public Integer call() throws IOException, Failure {
         if (what.list != name.isEmpty())
             throw new Failure(
-                    Exit.USAGE, what.list ? "--list takes no NODE." : "Which machine? \"carrel nodes\" lists them.");
+                    Exit.USAGE, what.list ? "--list cannot be used with a node name." : "A node name is required. To list the nodes, run: carrel nodes");
         if (!what.list && !name.matches("[a-z0-9-]{1,63}"))
-            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(name) + "\" is no name of a node.");
+            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(name) + "\" is not a valid node name.");
         ApiClient client = server.client(environment);
         if (what.list) list(client.list(ApiWords.SHUT_OUT, ShutOutInfo.class));
         else if (what.undo) undo(client.delete(ApiWords.SHUT_OUT + "/" + name, ShutOutInfo.class));
@@ -83,10 +81,10 @@ final class ForgetCommand implements Callable<Integer> {
 
     private void forget(ApiClient client) throws IOException, Failure {
         String question = what.revoke
-                ? "Shut " + name + " out? No node lets it in any more, and who has sessions there loses them. [y/N] "
-                : "Forget " + name + "? Sessions it may still be running are nobody's then. [y/N] ";
+                ? "Revoke node " + name + "? All other nodes will refuse its connections, and" + " users will lose their sessions on it. [y/N] "
+                : "Remove node " + name + "? Users will lose access to any sessions still running on it. [y/N] ";
         if (environment.terminal() && !yes && !isYes(question))
-            throw new Failure(Exit.FAILED, "Nothing was forgotten.");
+            throw new Failure(Exit.FAILED, "Canceled. The node was not removed.");
         NodeInfo node = client.post(
                 ApiWords.NODES + "/" + name + "/forget",
                 new ForgetRequest(what.revoke ? Boolean.TRUE : null),
@@ -94,18 +92,16 @@ final class ForgetCommand implements Callable<Integer> {
         if (!environment.terminal() && !yes)
             environment
                     .err()
-                    .println((what.revoke ? "Who had sessions on " : "Sessions that still run on ")
+                    .println((what.revoke ? "Users have lost their sessions on " : "Users have lost access to any sessions still running on ")
                             + Formatting.clean(node.name())
-                            + (what.revoke ? " has lost them." : " are nobody's now.")
-                            + " --yes says that it is meant.");
+                            + ". Use --yes to suppress this warning.");
         if (server.json) environment.out().println(Json.pretty(node));
-        else if (!what.revoke) environment.out().println("Forgot " + Formatting.clean(node.name()) + ".");
+        else if (!what.revoke) environment.out().println("Removed node " + Formatting.clean(node.name()) + ".");
         else {
-            environment.out().println("Shut out " + Formatting.clean(node.name()) + ".");
+            environment.out().println("Revoked node " + Formatting.clean(node.name()) + ".");
             environment
                     .err()
-                    .println("If it holds a copy of the cluster's key, make a new key for the others: it could make"
-                            + " itself another identity.");
+                    .println("If the revoked node has a copy of the cluster key, create a new key for the" + " other nodes. Otherwise the node could rejoin under a new identity.");
         }
     }
 
@@ -114,8 +110,7 @@ final class ForgetCommand implements Callable<Integer> {
         else
             environment
                     .out()
-                    .println("Let in again " + Formatting.clean(node.name())
-                            + "; start Carrel there again, so that it joins.");
+                    .println("Node " + Formatting.clean(node.name()) + " is no longer revoked. Restart Carrel on that node to rejoin the cluster.");
     }
 
     private void list(List<ShutOutInfo> out) {

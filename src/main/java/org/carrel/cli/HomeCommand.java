@@ -21,9 +21,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "home",
         description = {
-            "Shows on which machine users' files are, where every machine has its own,",
-            "and moves them: copied, checked, and only then the other machine is the home.",
-            "When that machine is dead, restore goes on with the copy that another one has."
+            "Show, move or restore users' home directories.",
+            "Use this command when the nodes do not share home directories. `move` copies a home" + " directory to another node, verifies the copy, and only then switches the user to that" + " node.",
+            "If a node has failed, `restore` switches a user to the" + " replica of their home directory on another node."
         },
         footer = {
             "",
@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
             "  carrel home restore ada",
             "  carrel home restore --of n3",
             "",
-            "The copy that was left is kept on the old machine, beside the homes, as .aside.USER.TIME."
+            "After a move, the old home directory stays on the old node," + " next to the other home directories, as .aside.USER.TIME."
         })
 final class HomeCommand implements Callable<Integer> {
     private final CommandEnvironment environment;
@@ -42,21 +42,21 @@ final class HomeCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Option(names = "--of", paramLabel = "NODE", description = "With restore: all whose files are on this machine.")
+    @Option(names = "--of", paramLabel = "NODE", description = "With restore: restore every user whose home directory is on NODE.")
     Optional<String> of = Optional.empty();
 
     @Parameters(
             paramLabel = "[USER | move USER NODE | restore USER]",
             arity = "0..3",
-            description = "Nothing: all homes.")
+            description = "The user to show, move or restore. Without arguments, list all home directories.")
     List<String> words = List.of();
 
     @Option(
             names = "--without-files",
-            description = "Leave the files where they are: for a machine that is gone. The new home begins empty.")
+            description = "With move: do not copy the files, and start with an empty home" + " directory. Use this when the old node is permanently gone.")
     boolean withoutFiles;
 
-    @Option(names = "--yes", description = "Don't ask.")
+    @Option(names = "--yes", description = "Skip the confirmation prompt.")
     boolean yes;
 
     HomeCommand(CommandEnvironment environment) {
@@ -69,7 +69,7 @@ final class HomeCommand implements Callable<Integer> {
         HomeCopies copies = new HomeCopies(environment, client, server.json);
         if (words.size() == 1 && words.getFirst().equals("restore") && of.isPresent())
             return copies.restore(copies.ofNode(of.get()), yes);
-        if (of.isPresent()) throw new Failure(Exit.USAGE, "say carrel home restore --of NODE");
+        if (of.isPresent()) throw new Failure(Exit.USAGE, "--of can only be used like this: carrel home restore --of NODE");
         if (words.isEmpty()) return list(client);
         if (words.size() == 1) return show(client.get(path(words.getFirst()), HomeInfo.class));
         if (words.size() == 3 && words.getFirst().equals("move")) return move(client, words.get(1), words.get(2));
@@ -77,19 +77,19 @@ final class HomeCommand implements Callable<Integer> {
             return copies.restore(List.of(client.get(path(words.get(1)), HomeInfo.class)), yes);
         throw new Failure(
                 Exit.USAGE,
-                "say carrel home, carrel home USER, carrel home move USER NODE, or carrel home restore USER");
+                "Invalid arguments. Use one of: carrel home, carrel home USER," + " carrel home move USER NODE, carrel home restore USER");
     }
 
     private static String path(String user) throws Failure {
         if (!user.matches("[a-z_][a-z0-9_.@-]{0,63}"))
-            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(user) + "\" is no user's name.");
+            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(user) + "\" is not a valid user name.");
         return ApiWords.HOMES + "/" + user;
     }
 
     private int list(ApiClient client) throws IOException {
         List<HomeInfo> homes = client.list(ApiWords.HOMES, HomeInfo.class);
         if (server.json) environment.out().println(Json.pretty(Map.of("items", homes)));
-        else if (homes.isEmpty()) environment.err().println("Nobody has files on any machine yet, or all share them.");
+        else if (homes.isEmpty()) environment.err().println("No home directories to list. Either no user has one yet, or the nodes use shared storage.");
         else
             Formatting.table(
                             List.of("USER", "NODE", "COPY"),
@@ -111,28 +111,24 @@ final class HomeCommand implements Callable<Integer> {
 
     private static String sentence(HomeInfo home) {
         String user = Formatting.clean(home.user());
-        if (home.node() == null) return user + " has no files on any machine yet, or all machines share them.";
+        if (home.node() == null) return user + " has no home directory yet, or the nodes use shared storage.";
         String copy =
-                HomeCopies.newest(home).map(it -> ", with a copy on " + it).orElse("");
+                HomeCopies.newest(home).map(it -> ", with a replica on " + it).orElse("");
         String returned = home.returnedFrom() == null || home.returnedIn() == null
                 ? ""
-                : " What differed on " + Formatting.clean(home.returnedFrom()) + " is in the folder \""
-                        + Formatting.clean(home.returnedIn()) + "\" there.";
-        return "The files of " + user + " are on " + Formatting.clean(home.node()) + copy + "." + returned;
+                : " Files that were different on " + Formatting.clean(home.returnedFrom()) + " are saved in the folder \"" + Formatting.clean(home.returnedIn()) + "\" in the home directory.";
+        return "The home directory of " + user + " is on " + Formatting.clean(home.node()) + copy + "." + returned;
     }
 
     private int move(ApiClient client, String user, String to) throws IOException, Failure, InterruptedException {
-        String question = "Leave the files of " + Formatting.clean(user) + " behind, and begin with an empty home on "
-                + Formatting.clean(to) + "? [y/N] ";
+        String question = "Give " + Formatting.clean(user) + " an empty home directory on " + Formatting.clean(to) + " without copying their files? [y/N] ";
         if (withoutFiles && environment.terminal() && !yes && !isYes(question))
-            throw new Failure(Exit.FAILED, "Nothing was moved.");
+            throw new Failure(Exit.FAILED, "Canceled. The home directory was not moved.");
         HomeInfo home = client.post(path(user) + "/move", new HomeMoveRequest(to, !withoutFiles), HomeInfo.class);
         if (withoutFiles && !environment.terminal() && !yes)
             environment
                     .err()
-                    .println("The files of " + Formatting.clean(user) + " stay behind"
-                            + (home.moveFrom() == null ? "" : " on " + Formatting.clean(home.moveFrom()))
-                            + "; the new home is empty. --yes says that it is meant.");
+                    .println("The files of " + Formatting.clean(user) + " were not copied" + (home.moveFrom() == null ? "" : " from " + Formatting.clean(home.moveFrom())) + ", and the new home directory is empty. Use --yes to suppress this warning.");
         String said = "";
         while (state(home).equals("copying")) {
             String now = "Copying: " + bytes(home) + ".";
@@ -145,20 +141,19 @@ final class HomeCommand implements Callable<Integer> {
         if (!state(home).equals("done"))
             throw new Failure(
                     Exit.FAILED,
-                    "The files stay where they were: "
-                            + Formatting.clean(Objects.requireNonNullElse(home.moveProblem(), "no cause was given")));
+                    "The home directory was not moved: "
+                            + Formatting.clean(Objects.requireNonNullElse(home.moveProblem(), "no reason was reported")));
         if (!server.json)
             environment
                     .out()
-                    .println("The files of " + Formatting.clean(user) + " are on " + Formatting.clean(to) + " now ("
-                            + bytes(home) + ").");
+                    .println("The home directory of " + Formatting.clean(user) + " is now on " + Formatting.clean(to) + " (" + bytes(home) + ").");
         return Exit.OK.code();
     }
 
     private static String state(HomeInfo home) throws Failure {
         String state = home.moveState();
         if (state == null)
-            throw new Failure(Exit.FAILED, "It can't be seen how far it is; look at carrel home " + home.user());
+            throw new Failure(Exit.FAILED, "Could not get the progress of the move. To check the result, run: carrel home " + home.user());
         return state;
     }
 

@@ -23,7 +23,7 @@ record HomeCopies(CommandEnvironment environment, ApiClient client, boolean json
     }
 
     private static String words(HomeReplicaInfo copy) {
-        String missing = copy.missing() == null ? "" : ", without " + Formatting.clean(copy.missing());
+        String missing = copy.missing() == null ? "" : ", missing " + Formatting.clean(copy.missing());
         return Formatting.clean(copy.node()) + " (" + Formatting.ago(copy.at(), Instant.now()) + missing + ")";
     }
 
@@ -39,8 +39,8 @@ record HomeCopies(CommandEnvironment environment, ApiClient client, boolean json
             environment
                     .err()
                     .println(Formatting.clean(home.user()) + ": "
-                            + newest(home).map(copy -> "copy on " + copy).orElse("no copy"));
-        if (environment.terminal() && !yes && !isYes()) throw new Failure(Exit.FAILED, "Nothing was changed.");
+                            + newest(home).map(copy -> "replica on " + copy).orElse("no replica"));
+        if (environment.terminal() && !yes && !isYes()) throw new Failure(Exit.FAILED, "Canceled. No home directory was restored.");
         List<HomeInfo> restored = new ArrayList<>();
         for (HomeInfo home : homes)
             try {
@@ -53,15 +53,14 @@ record HomeCopies(CommandEnvironment environment, ApiClient client, boolean json
             for (HomeInfo home : restored)
                 environment
                         .out()
-                        .println("The files of " + Formatting.clean(home.user()) + " are on "
-                                + Formatting.clean(Objects.requireNonNullElse(home.node(), "-")) + " now.");
+                        .println("The home directory of " + Formatting.clean(home.user()) + " is now on " + Formatting.clean(Objects.requireNonNullElse(home.node(), "-")) + ".");
         return restored.size() == homes.size() ? Exit.OK.code() : Exit.FAILED.code();
     }
 
     private boolean isYes() {
         return environment
                 .ask()
-                .apply("Go on with the copy? [y/N] ")
+                .apply("Restore from the replicas listed above? [y/N] ")
                 .map(String::strip)
                 .filter(answer -> answer.equalsIgnoreCase("y") || answer.equalsIgnoreCase("yes"))
                 .isPresent();

@@ -16,10 +16,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "invite",
         description = {
-            "Makes a token by which one machine joins the cluster, without the cluster's key.",
-            "To be run as root on a node that has the key. Used once, and for a short time."
+            "Create a token that lets a new node join the cluster.",
+            "The new node does not need the cluster key. The token is short-lived and can be" + " used only once. Run this command as root on a node that has the cluster key."
         },
-        footer = {"", "Example:", "  sudo carrel invite", "then, on the other machine:", "  sudo carrel join"})
+        footer = {"", "Example:", "  sudo carrel invite", "Then, on the new node:", "  sudo carrel join"})
 final class InviteCommand implements Callable<Integer> {
     private final CommandEnvironment environment;
 
@@ -29,15 +29,14 @@ final class InviteCommand implements Callable<Integer> {
     @Option(
             names = "--expires",
             paramLabel = "TIME",
-            description = "How long it holds: 90s, 15m, 12h; from 60s to 24h, else 15m.")
+            description = "Lifetime of the token, from 60s to 24h, such as 90s, 15m or 12h (default: 15m).")
     Optional<String> expires = Optional.empty();
 
     @Option(
             names = "--roles",
             split = ",",
             paramLabel = "ROLES",
-            description = "What it may be at most: agent (runs sessions), gateway (serves users), or agent,gateway;"
-                    + " default both. As agent alone it can't act for users.")
+            description = "Roles that the new node may have: agent (runs sessions), gateway (serves users), or" + " agent,gateway (the default). A node with only the agent role cannot act on behalf of" + " users.")
     List<String> roles = List.of();
 
     InviteCommand(CommandEnvironment environment) {
@@ -58,9 +57,7 @@ final class InviteCommand implements Callable<Integer> {
             environment
                     .err()
                     .println(
-                            "One machine may join with it as " + String.join(",", made.roles()) + " until "
-                                    + made.expires()
-                                    + ". There, as root: carrel join, and paste it when asked. Whoever has it can become a node.");
+                            "This token lets one node join as " + String.join(",", made.roles()) + " and expires at " + made.expires() + ". On the new node, run \"carrel join\" as root and paste the token at the prompt." + " Keep the token secret: anyone who has it can add a node to the cluster.");
         }
         return Exit.OK.code();
     }

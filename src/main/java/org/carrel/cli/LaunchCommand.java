@@ -21,9 +21,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "launch",
         description = {
-            "Has so many copies of a service: starts them on the least busy machines that have it, or ends those on the"
-                    + " busiest.",
-            "Each machine remembers what it is to run, and starts it again whenever it ends. Without a number: lists."
+            "Set the number of replicas of a service, or list services.", "New replicas start on the least busy nodes that offer the" + " service. Excess replicas are stopped on the busiest nodes.",
+            "Each node restarts its replicas whenever they exit." + " Without arguments, this command lists the services."
         },
         footer = {"", "Example:", "  carrel launch 2 nginx", "  carrel launch 0 nginx", "  carrel launch"})
 final class LaunchCommand implements Callable<Integer> {
@@ -36,10 +35,10 @@ final class LaunchCommand implements Callable<Integer> {
             index = "0",
             arity = "0..1",
             paramLabel = "COPIES",
-            description = "How many there are to be, 0 to 1000.")
+            description = "Number of replicas to run, from 0 to 1000.")
     Optional<Integer> copies = Optional.empty();
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "SERVICE", description = "An app with service: true.")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "SERVICE", description = "Name of the service (an app that has the setting `service: true`).")
     Optional<String> app = Optional.empty();
 
     LaunchCommand(CommandEnvironment environment) {
@@ -49,9 +48,9 @@ final class LaunchCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, Failure {
         if (copies.isEmpty()) return list(server.client(environment));
-        String name = app.orElseThrow(() -> new Failure(Exit.USAGE, "which service? carrel launch COPIES SERVICE"));
+        String name = app.orElseThrow(() -> new Failure(Exit.USAGE, "A service name is required. Usage: carrel launch COPIES SERVICE"));
         if (!name.matches("[a-z0-9][a-z0-9_-]{0,39}"))
-            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(name) + "\" is no name of a service.");
+            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(name) + "\" is not a valid service name.");
         if (copies.get() < 0 || copies.get() > 1000)
             throw new Failure(Exit.USAGE, "COPIES must be from 0 to 1000, not " + copies.get());
         return follow(server.client(environment), name);
@@ -69,7 +68,7 @@ final class LaunchCommand implements Callable<Integer> {
                 if (step.what().equals("short")) return Exit.FAILED.code();
             }
         }
-        throw new Failure(Exit.FAILED, "it broke off; it may go on there: carrel launch shows how it stands");
+        throw new Failure(Exit.FAILED, "The connection to Carrel was interrupted, but the change may still" + " be in progress. To check the services, run: carrel launch");
     }
 
     private void show(LaunchStep step) {

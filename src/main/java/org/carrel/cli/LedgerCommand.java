@@ -25,8 +25,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "ledger",
         description = {
-            "Who used what: hours, CPU, memory and money, of this month or of the days you name.",
-            "Administrators see everybody's, all others their own."
+            "Report usage: hours, CPU, memory and cost.",
+            "The report covers the current month unless you specify dates." + " Administrators see the usage of all users; other users see only their own."
         },
         footer = {
             "",
@@ -44,28 +44,28 @@ final class LedgerCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Option(names = "--by", paramLabel = "WHAT", description = "user (the default), group, app, place or all.")
+    @Option(names = "--by", paramLabel = "WHAT", description = "Group the report by user, group, app, place or all (default: user).")
     Optional<String> by = Optional.empty();
 
-    @Option(names = "--from", paramLabel = "DAY", description = "First day; else the first of the month of --to.")
+    @Option(names = "--from", paramLabel = "DAY", description = "First day of the report (default: the first day of the month given by --to).")
     Optional<String> from = Optional.empty();
 
-    @Option(names = "--to", paramLabel = "DAY", description = "Last day, included; else today.")
+    @Option(names = "--to", paramLabel = "DAY", description = "Last day to include in the report (default: today).")
     Optional<String> to = Optional.empty();
 
-    @Option(names = "--step", paramLabel = "STEP", description = "A line for each hour, day, week or month.")
+    @Option(names = "--step", paramLabel = "STEP", description = "Print a separate row for each hour, day, week or month.")
     Optional<String> step = Optional.empty();
 
-    @Option(names = "--user", paramLabel = "NAME", description = "Of this user only.")
+    @Option(names = "--user", paramLabel = "NAME", description = "Report only this user's usage.")
     Optional<String> user = Optional.empty();
 
-    @Option(names = "--app", paramLabel = "APP", description = "Of this app only; with --machines, of this pool.")
+    @Option(names = "--app", paramLabel = "APP", description = "Report only this app's usage. With --machines, report only this pool's usage.")
     Optional<String> app = Optional.empty();
 
-    @Option(names = "--machines", description = "Of rented machines instead of sessions.")
+    @Option(names = "--machines", description = "Report the usage of cloud instances instead of sessions.")
     boolean machines;
 
-    @Option(names = "--csv", description = "Print comma-separated values, for spreadsheets.")
+    @Option(names = "--csv", description = "Print the report as CSV.")
     boolean csv;
 
     LedgerCommand(CommandEnvironment environment) {
@@ -74,18 +74,17 @@ final class LedgerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, Failure {
-        if (csv && server.json) throw new Failure(Exit.USAGE, "choose one of --csv and --json");
+        if (csv && server.json) throw new Failure(Exit.USAGE, "--csv and --json cannot be used together.");
         ApiClient client = server.client(environment);
         boolean ownOnly = user.isEmpty() && !server.seesAll(client, environment);
         UsageInfo usage = client.get(ApiWords.USAGE + parameters(), UsageInfo.class);
         if (server.json) environment.out().println(Json.pretty(usage));
         else if (csv) printCsv(usage, environment.out());
-        else printTable(usage, ownOnly ? "You used nothing." : "Nobody used anything.");
+        else printTable(usage, ownOnly ? "You have no usage in this period." : "No usage was recorded in this period.");
         if (!usage.silent().isEmpty())
             environment
                     .err()
-                    .println("warning: " + Formatting.clean(String.join(", ", usage.silent()))
-                            + " didn't tell; what was used there is missing");
+                    .println("warning: the report is incomplete because these nodes did not respond: " + Formatting.clean(String.join(", ", usage.silent())));
         return Exit.OK.code();
     }
 

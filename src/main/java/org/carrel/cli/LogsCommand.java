@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /// `carrel logs ID|APP`
 @Command(
         name = "logs",
-        description = "Shows what a session printed.",
+        description = "Show the log of a session.",
         footer = {"", "Example:", "  carrel logs faithful -f -n 50"})
 final class LogsCommand implements Callable<Integer> {
     private static final int MOST_LINES = 10_000;
@@ -29,21 +29,21 @@ final class LogsCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "ID|APP", description = "Id of the session, or the app when you have one session of it.")
+    @Parameters(paramLabel = "ID|APP", description = "Session ID, or the app name if you have only one session of that app.")
     String word = "";
 
-    @Option(names = "--name", paramLabel = "NAME", description = "Name of the session, when you have several.")
+    @Option(names = "--name", paramLabel = "NAME", description = "Session name, if you have several sessions of the app.")
     Optional<String> name = Optional.empty();
 
     @Option(
             names = {"-f", "--follow"},
-            description = "Go on until the session has ended, or Ctrl-C.")
+            description = "Keep printing new lines until the session ends or you press Ctrl-C.")
     boolean follow;
 
     @Option(
             names = {"-n", "--lines"},
             paramLabel = "N",
-            description = "How many lines, 1 to 10000; else 200.")
+            description = "Number of lines to show, from 1 to 10000 (default: 200).")
     int lines = 200;
 
     LogsCommand(CommandEnvironment environment) {
@@ -52,7 +52,7 @@ final class LogsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, Failure, InterruptedException {
-        if (lines < 1 || lines > MOST_LINES) throw new Failure(Exit.USAGE, "-n: must be from 1 to " + MOST_LINES);
+        if (lines < 1 || lines > MOST_LINES) throw new Failure(Exit.USAGE, "-n must be from 1 to " + MOST_LINES);
         ApiClient client = server.client(environment);
         SessionInfo session = SessionChoice.find(client, word, name, true);
         List<String> whole = read(client, session.id(), follow ? MOST_LINES : lines);

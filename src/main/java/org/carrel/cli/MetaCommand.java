@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "meta",
         description = {
-            "What a machine was told to remember: lists it, sets entries, removes entries.",
-            "Kept on that machine's disk and shown by every other. No place for secrets."
+            "List, set or remove the metadata of a node.",
+            "Metadata is stored on the node's disk and is visible from" + " every other node. Do not store secrets in metadata."
         },
         footer = {
             "",
@@ -37,17 +37,17 @@ final class MetaCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(index = "0", paramLabel = "NODE", description = "Its name, as `carrel nodes` shows it.")
+    @Parameters(index = "0", paramLabel = "NODE", description = "Name of the node, as shown by `carrel nodes`.")
     String name = "";
 
     @Parameters(
             index = "1..*",
             arity = "0..*",
             paramLabel = "KEY=VALUE",
-            description = "To be set. Keys are 1 to 64 of a-z 0-9 . _ -, values up to 256 characters.")
+            description = "Entries to set. A key has 1 to 64 characters (a-z 0-9" + " . _ -), and a value has up to 256 characters.")
     List<String> entries = new ArrayList<>();
 
-    @Option(names = "--remove", paramLabel = "KEY", description = "To be removed; may be given several times.")
+    @Option(names = "--remove", paramLabel = "KEY", description = "Remove the entry with this key. Can be repeated.")
     List<String> removed = new ArrayList<>();
 
     MetaCommand(CommandEnvironment environment) {
@@ -57,7 +57,7 @@ final class MetaCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, Failure {
         if (!name.matches("[a-z0-9-]{1,63}"))
-            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(name) + "\" is no name of a node.");
+            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(name) + "\" is not a valid node name.");
         Map<String, String> set = set();
         String path = ApiWords.NODES + "/" + name + "/metadata";
         ApiClient client = server.client(environment);
@@ -66,7 +66,7 @@ final class MetaCommand implements Callable<Integer> {
                 : client.post(path, new MetadataRequest(set, removed), MetadataInfo.class);
         if (server.json) environment.out().println(Json.pretty(now));
         else if (now.metadata().isEmpty())
-            environment.out().println(Formatting.clean(now.node()) + " remembers nothing.");
+            environment.out().println(Formatting.clean(now.node()) + " has no metadata.");
         else
             new TreeMap<>(now.metadata())
                     .forEach((key, value) -> environment.out().println(Formatting.clean(key + "=" + value)));
@@ -79,7 +79,7 @@ final class MetaCommand implements Callable<Integer> {
             int equals = entry.indexOf('=');
             if (equals < 1)
                 throw new Failure(
-                        Exit.USAGE, "\"" + Formatting.clean(entry) + "\" is not KEY=VALUE; to remove: --remove KEY");
+                        Exit.USAGE, "\"" + Formatting.clean(entry) + "\" is not in the form KEY=VALUE. To remove an entry, use --remove KEY.");
             set.put(entry.substring(0, equals), entry.substring(equals + 1));
         }
         return set;

@@ -20,9 +20,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "nodes",
         description = {
-            "Lists the machines, as the one that is asked sees them.",
-            "For Ansible: an inventory, once (--ansible) or asked anew each time (--list, --host). A two-line file makes it"
-                    + " a dynamic inventory:",
+            "List the nodes of the cluster.", "The list shows the cluster as seen by the node that handles the request.",
+            "For Ansible, --ansible prints a static inventory, and --list and --host provide" + " a dynamic inventory. Use this two-line script as the dynamic inventory:",
             "  #!/bin/sh",
             "  exec carrel nodes \"$@\""
         },
@@ -43,13 +42,13 @@ final class NodesCommand implements Callable<Integer> {
 
     /// at most one of them
     static final class ForAnsible {
-        @Option(names = "--ansible", description = "Print an inventory of Ansible, in YAML; as JSON with --json.")
+        @Option(names = "--ansible", description = "Print an Ansible inventory in YAML, or in JSON with --json.")
         boolean inventory;
 
-        @Option(names = "--list", description = "Print the JSON that Ansible wants of a dynamic inventory.")
+        @Option(names = "--list", description = "Print an Ansible dynamic inventory in JSON.")
         boolean list;
 
-        @Option(names = "--host", paramLabel = "NODE", description = "Print what --list says of one node, as JSON.")
+        @Option(names = "--host", paramLabel = "NODE", description = "Print the Ansible host variables of this node in JSON.")
         Optional<String> host = Optional.empty();
     }
 
@@ -88,7 +87,7 @@ final class NodesCommand implements Callable<Integer> {
         try {
             inventory = new AnsibleInventory(nodes, here);
         } catch (IllegalArgumentException unsafe) {
-            throw new Failure(Exit.FAILED, "no inventory is made: " + unsafe.getMessage());
+            throw new Failure(Exit.FAILED, "Could not create the inventory: " + unsafe.getMessage());
         }
         if (ansible.host.isPresent()) {
             String name = ansible.host.get();
@@ -96,7 +95,7 @@ final class NodesCommand implements Callable<Integer> {
                     .host(name)
                     .orElseThrow(() -> new Failure(
                             Exit.NOT_FOUND,
-                            "there is no node \"" + Formatting.clean(name) + "\"; \"carrel nodes\" lists them")));
+                            "Node \"" + Formatting.clean(name) + "\" not found. To list the nodes, run: carrel nodes")));
         }
         return ansible.list || server.json ? line(inventory.list()) : inventory.yaml();
     }

@@ -24,8 +24,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "notice",
         description = {
-            "Tells all users something, on every page and inside open apps, in place of what was announced before.",
-            "Without TEXT it lists what they are told now."
+            "Show a notice to all users.",
+            "The notice appears on every page and inside open apps, and replaces the previously" + " announced notice. Without TEXT, this command lists the current notices."
         },
         footer = {
             "",
@@ -39,20 +39,20 @@ final class NoticeCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "TEXT", arity = "0..1", description = "At most 400 characters.")
+    @Parameters(paramLabel = "TEXT", arity = "0..1", description = "Text of the notice, up to 400 characters.")
     String text = "";
 
     @Option(
             names = "--until",
             paramLabel = "TIME",
             description =
-                    "When it ends, by this machine's clock: 18:00, or 2026-10-09T18:00. Else it stays until --end.")
+                    "When to remove the notice, in this computer's local time, such as 18:00 or" + " 2026-10-09T18:00. By default, the notice stays until you use --end.")
     String until = "";
 
-    @Option(names = "--warning", description = "Show it as a warning.")
+    @Option(names = "--warning", description = "Show the notice as a warning.")
     boolean warning;
 
-    @Option(names = "--end", description = "Take back what was announced. Notices of the settings stay.")
+    @Option(names = "--end", description = "Remove the announced notice. Notices defined in the settings file are not affected.")
     boolean end;
 
     NoticeCommand(CommandEnvironment environment) {
@@ -62,7 +62,7 @@ final class NoticeCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, Failure {
         if (text.isBlank() && (warning || !until.isEmpty()) || end && !text.isBlank())
-            throw new Failure(Exit.USAGE, end ? "--end takes no TEXT." : "What shall users read? TEXT is missing.");
+            throw new Failure(Exit.USAGE, end ? "--end cannot be used with a notice text." : "The text of the notice is required with --until or --warning.");
         ApiClient client = server.client(environment);
         if (end) end(client);
         else if (text.isBlank()) list(client.list(ApiWords.NOTICES, NoticeInfo.class));
@@ -74,17 +74,17 @@ final class NoticeCommand implements Callable<Integer> {
         NoticeInfo notice = new NoticeInfo(text.strip(), null, warning ? "warning" : "info", null, until());
         NoticeInfo told = client.post(ApiWords.NOTICES, notice, NoticeInfo.class);
         if (server.json) environment.out().println(Json.pretty(told));
-        else environment.out().println("All users read it now" + ending(told) + ".");
+        else environment.out().println("The notice is now shown to all users" + ending(told) + ".");
     }
 
     private void end(ApiClient client) throws IOException {
         client.delete(ApiWords.NOTICES);
-        if (!server.json) environment.out().println("It is taken back.");
+        if (!server.json) environment.out().println("Removed the notice.");
     }
 
     private void list(List<NoticeInfo> notices) {
         if (server.json) environment.out().println(Json.pretty(Map.of("items", notices)));
-        else if (notices.isEmpty()) environment.out().println("Users are told nothing now.");
+        else if (notices.isEmpty()) environment.out().println("There are no active notices.");
         else
             for (NoticeInfo notice : notices)
                 environment.out().println(Formatting.clean(notice.text()) + ending(notice));
@@ -105,7 +105,7 @@ final class NoticeCommand implements Callable<Integer> {
                     ? LocalDateTime.parse(until.replace(' ', 'T'))
                     : now.with(LocalTime.parse(until));
             if (until.length() <= 5 && !end.isAfter(now)) end = end.plusDays(1);
-            if (!end.isAfter(now)) throw new Failure(Exit.USAGE, "--until is over already.");
+            if (!end.isAfter(now)) throw new Failure(Exit.USAGE, "--until must be a time in the future.");
             return end.atZone(ZoneId.systemDefault()).toInstant();
         } catch (DateTimeException notOne) {
             throw new Failure(Exit.USAGE, "--until must be a time such as 18:00 or 2026-10-09T18:00.");

@@ -17,7 +17,7 @@ public final class Passphrase {
         String words = file.isPresent()
                 ? ServerOptions.read(file.get(), environment)
                 : environment.askSecret().apply("Passphrase: ").orElse("");
-        if (words.isEmpty()) throw new IOException("there is no passphrase; type one, or name a file with it");
+        if (words.isEmpty()) throw new IOException("A passphrase is required. Enter one at the prompt, or use --passphrase-file.");
         return words.toCharArray();
     }
 
@@ -25,11 +25,11 @@ public final class Passphrase {
     static char[] choose(Optional<Path> file, CommandEnvironment environment) throws IOException, Failure {
         char[] words = read(file, environment);
         if (words.length < LEAST)
-            throw new Failure(Exit.USAGE, "The passphrase is too short: take " + LEAST + " characters or more.");
+            throw new Failure(Exit.USAGE, "The passphrase must be at least " + LEAST + " characters long.");
         if (file.isEmpty() && environment.terminal()) {
-            String again = environment.askSecret().apply("The same again: ").orElse("");
+            String again = environment.askSecret().apply("Confirm passphrase: ").orElse("");
             if (!again.equals(new String(words)))
-                throw new Failure(Exit.USAGE, "That was another one; nothing was done.");
+                throw new Failure(Exit.USAGE, "The passphrases do not match. No backup was created.");
         }
         return words;
     }

@@ -22,14 +22,14 @@ import picocli.CommandLine.Spec;
 /// `carrel pool resize | drain | undrain | retire`
 @Command(
         name = "pool",
-        description = "Changes a pool of rented machines. \"carrel pools\" lists them.",
+        description = {"Manage a pool of cloud instances.", "To list the pools, run `carrel pools`."},
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
             "Example:",
             "  carrel pool resize rstudio --min-free 3 --max 10",
             "",
-            "Help on a command: carrel pool COMMAND --help"
+            "For help on a command, run: carrel pool COMMAND --help"
         })
 final class PoolCommand implements Runnable {
     @Spec
@@ -56,7 +56,7 @@ final class PoolCommand implements Runnable {
 
     static String path(String pool) throws Failure {
         if (!pool.matches("[a-z0-9][a-z0-9-]{0,63}"))
-            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(pool) + "\" is no name of a pool.");
+            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(pool) + "\" is not a valid pool name.");
         return ApiWords.POOLS + "/" + pool;
     }
 
@@ -67,7 +67,7 @@ final class PoolCommand implements Runnable {
         @Mixin
         ServerOptions serverOptions = new ServerOptions();
 
-        @Parameters(index = "0", paramLabel = "POOL", description = "Its name, as `carrel pools` shows it.")
+        @Parameters(index = "0", paramLabel = "POOL", description = "Name of the pool, as shown by `carrel pools`.")
         String name = "";
 
         Change(CommandEnvironment environment) {
@@ -91,19 +91,19 @@ final class PoolCommand implements Runnable {
 
     @Command(
             name = "resize",
-            description = "Another number of machines, kept over restarts until the settings name other ones.",
+            description = {"Change the number of machines in a pool.", "The new size is kept across restarts until you" + " change the pool's size in the settings file."},
             footer = {
                 "",
                 "Example:",
                 "  carrel pool resize rstudio --min-free 3 --max 10",
                 "",
-                "Nobody loses a machine by it: where there are too many, those that nobody uses go."
+                "Shrinking a pool terminates only unused machines. No user loses a machine."
             })
     static final class Resize extends Change {
-        @Option(names = "--min-free", paramLabel = "N", description = "So many are to wait for users; default: as now.")
+        @Option(names = "--min-free", paramLabel = "N", description = "Number of free machines to keep ready for users (default: unchanged).")
         Optional<Integer> minFree = Optional.empty();
 
-        @Option(names = "--max", paramLabel = "N", description = "Never more than so many, 1 to 1000; default: as now.")
+        @Option(names = "--max", paramLabel = "N", description = "Maximum number of machines, from 1 to 1000 (default: unchanged).")
         Optional<Integer> max = Optional.empty();
 
         Resize(CommandEnvironment environment) {
@@ -112,20 +112,20 @@ final class PoolCommand implements Runnable {
 
         @Override
         PoolInfo ask(ApiClient client, String path) throws IOException, Failure {
-            if (minFree.isEmpty() && max.isEmpty()) throw new Failure(Exit.USAGE, "give --min-free, --max, or both");
+            if (minFree.isEmpty() && max.isEmpty()) throw new Failure(Exit.USAGE, "Specify --min-free, --max, or both.");
             return client.post(
                     path + "/resize", new PoolSizeRequest(minFree.orElse(null), max.orElse(null)), PoolInfo.class);
         }
 
         @Override
         String said(PoolInfo now) {
-            return now.name() + " keeps " + now.minFree() + " free, and has " + now.max() + " at most.";
+            return now.name() + " now keeps " + now.minFree() + " free and has a maximum of " + now.max() + " machines.";
         }
     }
 
     @Command(
             name = "drain",
-            description = "Nobody gets a machine of it any more, and each goes when it is unused.",
+            description = "Stop assigning a pool's machines to users, and terminate each machine once it is unused.",
             footer = {"", "Example:", "  carrel pool drain rstudio"})
     static final class Drain extends Change {
         Drain(CommandEnvironment environment) {
@@ -139,14 +139,13 @@ final class PoolCommand implements Runnable {
 
         @Override
         String said(PoolInfo now) {
-            return "Nobody gets a machine of " + now.name() + " any more. In use: " + now.assigned()
-                    + ". To take it back: carrel pool undrain " + now.name();
+            return "Pool " + now.name() + " is draining and no longer assigns machines to users. Machines in use: " + now.assigned() + ". To undo this, run: carrel pool undrain " + now.name();
         }
     }
 
     @Command(
             name = "undrain",
-            description = "Users get machines of a drained pool again.",
+            description = "Resume assigning a drained pool's machines to users.",
             footer = {"", "Example:", "  carrel pool undrain rstudio"})
     static final class Undrain extends Change {
         Undrain(CommandEnvironment environment) {
@@ -160,22 +159,22 @@ final class PoolCommand implements Runnable {
 
         @Override
         String said(PoolInfo now) {
-            return "Users get machines of " + now.name() + " again.";
+            return "Pool " + now.name() + " assigns machines to users again.";
         }
     }
 
     @Command(
             name = "retire",
-            description = "Ends one machine when it is unused, and nobody gets it until then.",
+            description = "Stop assigning one machine to users, and terminate it once it is unused.",
             footer = {"", "Example:", "  carrel pool retire rstudio 3", "  carrel pool retire rstudio i-0abc --now"})
     static final class Retire extends Change {
-        @Parameters(index = "1", paramLabel = "MACHINE", description = "Number of its slot, or its id.")
+        @Parameters(index = "1", paramLabel = "MACHINE", description = "Slot number or instance ID of the machine.")
         String machine = "";
 
-        @Option(names = "--now", description = "Also when somebody is at work there. What isn't saved is lost.")
+        @Option(names = "--now", description = "Terminate the machine immediately, even if it is in use. Unsaved work is lost.")
         boolean now;
 
-        @Option(names = "--yes", description = "Don't ask.")
+        @Option(names = "--yes", description = "Skip the confirmation prompt.")
         boolean yes;
 
         Retire(CommandEnvironment environment) {
@@ -189,23 +188,23 @@ final class PoolCommand implements Runnable {
                     .findFirst()
                     .orElseThrow(() -> new Failure(
                             Exit.NOT_FOUND,
-                            "this pool has no machine \"" + Formatting.clean(machine) + "\"; see: carrel pools "
+                            "Machine \"" + Formatting.clean(machine) + "\" not found in this pool. To list the machines, run: carrel pools "
                                     + name));
             if (now && slot.user() != null && !yes && !isAgreed(slot.user()))
-                throw new Failure(Exit.FAILED, "Nothing was ended. To end it without a question: --yes");
+                throw new Failure(Exit.FAILED, "The machine was not terminated. To skip the confirmation prompt, use --yes.");
             return client.post(path + "/slots/" + slot.number() + "/retire", new RetireRequest(now), PoolInfo.class);
         }
 
         /// A script has to say `--yes`: nobody reads the question there.
         private boolean isAgreed(String user) {
             String question =
-                    "This machine is " + Formatting.clean(user) + "'s. End it now, with all that isn't saved? [y/N] ";
+                    "This machine is assigned to " + Formatting.clean(user) + ". Terminate it now? Unsaved work will be lost. [y/N] ";
             return environment.isAgreed(question);
         }
 
         @Override
         String said(PoolInfo pool) {
-            return now ? "It is being ended." : "It goes when it is unused; nobody gets it until then.";
+            return now ? "The machine is being terminated." : "The machine will not be assigned to users again, and will be terminated once it is unused.";
         }
     }
 }

@@ -20,8 +20,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "pools",
         description = {
-            "Lists the pools of rented machines; with a name, the machines of one, and why so many are warm.",
-            "For administrators. \"carrel pool\" changes them."
+            "List the pools of cloud instances, or the machines in one pool.",
+            "With a pool name, the output also explains how many machines are kept warm and why." + " Only administrators can use this command. To change a pool, use `carrel pool`."
         },
         footer = {"", "Example:", "  carrel pools", "  carrel pools rstudio"})
 final class PoolsCommand implements Callable<Integer> {
@@ -30,7 +30,7 @@ final class PoolsCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "POOL", arity = "0..1", description = "Its name.")
+    @Parameters(paramLabel = "POOL", arity = "0..1", description = "List the machines in this pool.")
     Optional<String> name = Optional.empty();
 
     PoolsCommand(CommandEnvironment environment) {
@@ -48,7 +48,7 @@ final class PoolsCommand implements Callable<Integer> {
     private void all(PoolsInfo pools) {
         if (server.json) environment.out().println(Json.pretty(pools));
         else if (pools.items().isEmpty())
-            environment.err().println("There are no pools; the settings name none (pools: in carrel.yaml).");
+            environment.err().println("No pools are configured. Define pools under \"pools:\" in carrel.yaml.");
         else
             table(
                     List.of("POOL", "STATE", "WAITING", "IN USE", "MIN-FREE", "MAX", "THIS MONTH"),
@@ -65,7 +65,7 @@ final class PoolsCommand implements Callable<Integer> {
         for (String node : pools.silent())
             environment
                     .err()
-                    .println(Formatting.clean(node) + " doesn't answer: the pools that it manages are missing.");
+                    .println(Formatting.clean(node) + " is not responding. The pools that this node manages are not listed.");
     }
 
     private void one(PoolInfo pool) {
@@ -74,8 +74,8 @@ final class PoolsCommand implements Callable<Integer> {
             return;
         }
         environment.out().println(Formatting.clean(pool.plan()) + ".");
-        environment.out().println("This month: " + cost(pool) + ".");
-        if (pool.draining()) environment.out().println("It is being drained: nobody gets a machine of it.");
+        environment.out().println("Cost this month: " + cost(pool) + ".");
+        if (pool.draining()) environment.out().println("The pool is draining and does not assign machines to users.");
         environment.out().println();
         table(
                 List.of("SLOT", "STATE", "USER", "SINCE", "MACHINE", "TYPE", "WHY"),

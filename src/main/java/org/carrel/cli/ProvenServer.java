@@ -19,7 +19,7 @@ final class ProvenServer {
     @Option(
             names = "--as",
             paramLabel = "USER",
-            description = "Who you are; else the user of your token, or the name on this machine.")
+            description = "Authenticate as this user (default: the owner of your" + " token, or your login name on this computer).")
     Optional<String> as = Optional.empty();
 
     @FunctionalInterface
@@ -34,9 +34,9 @@ final class ProvenServer {
         String name = name(client, environment);
         String password = environment
                 .askSecret()
-                .apply("Password of " + name + ": ")
+                .apply("Password for " + name + ": ")
                 .filter(text -> !text.isEmpty())
-                .orElseThrow(() -> new Failure(Exit.USAGE, "a password is needed"));
+                .orElseThrow(() -> new Failure(Exit.USAGE, "A password is required."));
         ServerOptions.warnIfReadable(client.address(), environment);
         try {
             return request.send(options.trusting(
@@ -56,6 +56,6 @@ final class ProvenServer {
                 if (withoutToken.status() != 401) throw withoutToken;
             }
         }
-        return environment.variable("USER").orElseThrow(() -> new Failure(Exit.USAGE, "say who you are with --as"));
+        return environment.variable("USER").orElseThrow(() -> new Failure(Exit.USAGE, "Could not determine your user name. Specify it with --as."));
     }
 }

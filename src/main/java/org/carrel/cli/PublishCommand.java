@@ -27,10 +27,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "publish",
         description = {
-            "Put the app in a directory on Carrel, or a new version of it, and print its address.",
-            "It needs a token with the scope \"publish\", or CONNECT_SERVER and CONNECT_API_KEY. A manifest.json says what"
-                    + " the app is, else its files do. Packages come from its renv.lock or requirements.txt.",
-            "Left out are version control, installed packages, caches, .Renviron, .env, and what a .rscignore names."
+            "Publish an app or a new version of an app, and print its URL.",
+            "This command needs a token with the scope \"publish\", or the variables" + " CONNECT_SERVER and CONNECT_API_KEY. The kind of app is read from" + " manifest.json, or detected from the files if there is no manifest." + " Packages are installed from the app's renv.lock or requirements.txt.",
+            "The upload excludes version control data, installed packages," + " caches, .Renviron, .env, and files listed in .rscignore."
         },
         footer = {
             "",
@@ -48,51 +47,51 @@ final class PublishCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "DIRECTORY", description = "Of the app; . for this one.")
+    @Parameters(paramLabel = "DIRECTORY", description = "Directory that contains the app. Use . for the current directory.")
     Path directory = Path.of("");
 
     @Option(
             names = "--name",
             paramLabel = "NAME",
-            description = "Your app of this name gets a new version, or is made. Default: the directory's name.")
+            description = "Name of the app (default: the directory name). If you already" + " have an app with this name, it gets a new version.")
     Optional<String> name = Optional.empty();
 
     @Option(
             names = "--app",
             paramLabel = "APP",
             description =
-                    "This app gets a new version, also a colleague's that you own; as `carrel published` lists it.")
+                    "Publish a new version of this app, as shown by `carrel" + " published`. You can use any app that you co-own.")
     Optional<String> app = Optional.empty();
 
-    @Option(names = "--title", paramLabel = "TEXT", description = "What people read on its tile.")
+    @Option(names = "--title", paramLabel = "TEXT", description = "Title to show on the app's tile in the portal.")
     Optional<String> title = Optional.empty();
 
     @Option(
             names = "--kind",
             paramLabel = "KIND",
             completionCandidates = BundleKind.Words.class,
-            description = "Where the files don't tell: ${COMPLETION-CANDIDATES}.")
+            description = "Kind of app, if it cannot be detected from the files: ${COMPLETION-CANDIDATES}.")
     Optional<String> kind = Optional.empty();
 
     @Option(
             names = "--entrypoint",
             paramLabel = "FILE",
-            description = "The file that the app begins with; for Python also MODULE:OBJECT.")
+            description = "Main file of the app. For Python apps, you can also give MODULE:OBJECT.")
     Optional<String> entrypoint = Optional.empty();
 
     @Option(
             names = "--env",
             paramLabel = "NAME",
-            description = "Give the app this variable as a secret, with the value that it has here. May be repeated.")
+            description = "Pass this variable from your environment to the app as a secret. Can be repeated.")
     List<String> variables = new ArrayList<>();
 
-    @Option(names = "--follow-links", description = "Also send what links lead to outside the directory.")
+    @Option(names = "--follow-links", description = "Also upload the targets of symbolic links that point outside the directory.")
     boolean followsLinks;
 
-    @Option(names = "--preview", description = "Build the version for its owners to try; the live one stays.")
+    @Option(names = "--preview", description = "Build a preview that only the app's owners can open. The live version does not change.")
     boolean preview;
 
-    @Option(names = "--dry-run", description = "Say what would be sent, and to which app. Nothing is sent or changed.")
+    @Option(names = "--dry-run", description = "Show which files would be uploaded to which app, without changing anything.")
     boolean dryRun;
 
     PublishCommand(CommandEnvironment environment) {
@@ -101,7 +100,7 @@ final class PublishCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, Failure, InterruptedException {
-        if (name.isPresent() && app.isPresent()) throw new Failure(Exit.USAGE, "Choose one of --name and --app.");
+        if (name.isPresent() && app.isPresent()) throw new Failure(Exit.USAGE, "--name and --app cannot be used together.");
         Map<String, String> values = values();
         Bundle bundle = bundle();
         if (!dryRun) summarize(bundle.contents());
@@ -110,7 +109,7 @@ final class PublishCommand implements Callable<Integer> {
         if (client.isLocal())
             throw new Failure(
                     Exit.NOT_SIGNED_IN,
-                    "An app is some user's, so this needs a token.\nGet one with: "
+                    "Publishing requires a token, because every app must" + " be owned by a user.\nTo get a token, run: "
                             + server.asked(environment).get());
         Optional<PublishedInfo> known = known(client);
         if (dryRun) foretell(bundle.contents(), known, client);
@@ -125,11 +124,10 @@ final class PublishCommand implements Callable<Integer> {
             if (!variable.matches("[A-Za-z_][A-Za-z0-9_]*"))
                 throw new Failure(
                         Exit.USAGE,
-                        "--env takes the name of a variable alone, and its value from the environment:"
-                                + " others can read a command line.");
+                        "--env accepts only a variable name, because other users can see" + " command lines. Export the variable, then use --env NAME.");
             String value = environment.environment().get(variable);
             if (value == null)
-                throw new Failure(Exit.USAGE, variable + " is not set here; export it, or leave out that --env.");
+                throw new Failure(Exit.USAGE, variable + " is not set in your environment. Export the variable, or remove its --env option.");
             values.put(variable, value);
         }
         return values;
@@ -148,7 +146,7 @@ final class PublishCommand implements Callable<Integer> {
                                 directory.toAbsolutePath().normalize().getFileName())
                         .map(Path::toString))
                 .filter(it -> !it.isBlank())
-                .orElseThrow(() -> new Failure(Exit.USAGE, "The app needs a name; give one with --name."));
+                .orElseThrow(() -> new Failure(Exit.USAGE, "The app needs a name. Specify one with --name."));
     }
 
     private Optional<PublishedInfo> known(ApiClient client) throws IOException, Failure {
@@ -157,8 +155,7 @@ final class PublishCommand implements Callable<Integer> {
         if (named.size() > 1)
             throw new Failure(
                     Exit.USAGE,
-                    "You own " + named.size() + " apps of the name \"" + Formatting.clean(name())
-                            + "\". Say which with --app; \"carrel published\" lists them.");
+                    "You own " + named.size() + " apps named \"" + Formatting.clean(name()) + "\". Choose one with --app. To list your apps, run: carrel published");
         if (named.isEmpty()) return Optional.empty();
         return Optional.of(PublishedCommand.find(client, named.getFirst().guid()));
     }
@@ -193,15 +190,15 @@ final class PublishCommand implements Callable<Integer> {
                 .findFirst()
                 .orElseThrow(() -> new Failure(
                         Exit.FAILED,
-                        "Newer versions have taken its place; see: carrel published versions " + now.app()));
+                        "The uploaded version has already been replaced by newer" + " versions. To list the versions, run: carrel published versions " + now.app()));
         String url =
                 client.address().absolute(preview && version.previewUrl() != null ? version.previewUrl() : now.url());
         if (preview)
-            say(environment.err(), "To make it live: carrel published use " + now.app() + " " + version.number());
+            say(environment.err(), "To make this version live, run: carrel published use " + now.app() + " " + version.number());
         else if (PublishedCommand.isOwnersOnly(now.permissions()))
             say(
                     environment.err(),
-                    "Only its owners can open it. For others: carrel published allow " + now.app() + " USER");
+                    "Only the app's owners can open it. To give another" + " user access, run: carrel published allow " + now.app() + " USER");
         if (server.json)
             environment
                     .out()
@@ -213,7 +210,7 @@ final class PublishCommand implements Callable<Integer> {
 
     private void foretell(Bundle.Contents contents, Optional<PublishedInfo> known, ApiClient client) throws Failure {
         if (!server.json) {
-            say(environment.out(), "Would publish " + target(known, client) + ". Nothing was sent.");
+            say(environment.out(), "Would publish " + target(known, client) + ". Nothing was uploaded.");
             return;
         }
         Map<String, Object> plan = new LinkedHashMap<>();
@@ -235,14 +232,14 @@ final class PublishCommand implements Callable<Integer> {
         int more = contents.leftOut().size() - NAMED_MOST;
         String first = contents.leftOut().keySet().stream().limit(NAMED_MOST).collect(Collectors.joining(", "));
         if (!first.isEmpty())
-            say(environment.err(), "Left out:  " + first + (more > 0 ? " and " + more + " more" : ""));
+            say(environment.err(), "Excluded:  " + first + (more > 0 ? " and " + more + " more" : ""));
     }
 
     private void list(Bundle.Contents contents) {
         PrintStream out = environment.out();
         describe(out, contents);
         contents.files().forEach((path, bytes) -> say(out, "  " + path + " (" + Formatting.bytes(bytes) + ")"));
-        if (!contents.leftOut().isEmpty()) out.println("Left out:");
+        if (!contents.leftOut().isEmpty()) out.println("Excluded:");
         contents.leftOut().forEach((path, why) -> say(out, "  " + path + " (" + why + ")"));
     }
 

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 /// `carrel published`, and `carrel published versions | use | back | allow | disallow | delete`
 @Command(
         name = "published",
-        description = "Lists the published apps that you own, and changes them. Administrators see all.",
+        description = {"List and manage your published apps.", "Administrators see the published apps of all users."},
         synopsisSubcommandLabel = "[COMMAND]",
         footer = {
             "",
@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
             "  carrel published",
             "  carrel published back tides",
             "",
-            "Help on a command: carrel published COMMAND --help"
+            "For help on a command, run: carrel published COMMAND --help"
         })
 final class PublishedCommand implements Callable<Integer> {
     private final CommandEnvironment environment;
@@ -64,7 +64,7 @@ final class PublishedCommand implements Callable<Integer> {
                 server.publishingClient(environment).list(ApiWords.PUBLISHED, PublishedSummary.class);
         if (server.json) environment.out().println(Json.pretty(new Items<>(apps)));
         else if (apps.isEmpty())
-            environment.out().println("You own no published app. To make one: carrel publish DIRECTORY");
+            environment.out().println("You have no published apps. To publish one, run: carrel publish DIRECTORY");
         else
             Formatting.table(
                             List.of("APP", "TITLE", "LIVE", "CHANGED", "OWNERS", "OPEN TO"),
@@ -81,7 +81,7 @@ final class PublishedCommand implements Callable<Integer> {
                 Objects.toString(app.live(), "-") + (app.building() ? " (building)" : ""),
                 Formatting.ago(app.changed(), environment.clock().instant()),
                 String.join(", ", app.permissions().owners()),
-                audience(app.permissions()) + (app.heldBack() ? " (once trusted)" : ""));
+                audience(app.permissions()) + (app.heldBack() ? " (after an administrator trusts the app)" : ""));
     }
 
     /// @param app what the catalog calls it, or its GUID
@@ -89,8 +89,7 @@ final class PublishedCommand implements Callable<Integer> {
         if (!app.matches("[A-Za-z0-9_-]{1,64}"))
             throw new Failure(
                     Exit.USAGE,
-                    "\"" + Formatting.clean(app)
-                            + "\" is no app's address; \"carrel published\" lists them under APP.");
+                    "\"" + Formatting.clean(app) + "\" is not a valid app name. Use a name from the APP column of \"carrel published\".");
         return client.get(ApiWords.PUBLISHED + "/" + app, PublishedInfo.class);
     }
 
@@ -99,8 +98,8 @@ final class PublishedCommand implements Callable<Integer> {
     }
 
     private static String audience(PublishedPermissions who) {
-        if (who.everybody()) return "everybody who signs in";
-        if (isOwnersOnly(who)) return "its owners";
+        if (who.everybody()) return "all signed-in users";
+        if (isOwnersOnly(who)) return "owners only";
         return String.join(
                 ", ",
                 Stream.concat(who.users().stream(), who.groups().stream().map(group -> "group " + group))
@@ -118,7 +117,7 @@ final class PublishedCommand implements Callable<Integer> {
         @Nullable
         PublishedCommand parent;
 
-        @Parameters(index = "0", paramLabel = "APP", description = "As `carrel published` lists it.")
+        @Parameters(index = "0", paramLabel = "APP", description = "Name of the app, as shown by `carrel published`.")
         String name = "";
 
         OfOne(CommandEnvironment environment) {
@@ -147,7 +146,7 @@ final class PublishedCommand implements Callable<Integer> {
 
     @Command(
             name = "versions",
-            description = "Lists the versions of an app, the newest first.",
+            description = "List the versions of an app, newest first.",
             footer = {"", "Example:", "  carrel published versions tides"})
     static final class Versions extends OfOne {
         Versions(CommandEnvironment environment) {
@@ -201,16 +200,16 @@ final class PublishedCommand implements Callable<Integer> {
         @Override
         List<String> said(PublishedInfo now) {
             return List.of(
-                    "New sessions of " + now.app() + " get version " + now.live() + "; running ones keep theirs.");
+                    "New sessions of " + now.app() + " use version " + now.live() + ". Running sessions keep their current version.");
         }
     }
 
     @Command(
             name = "use",
-            description = "Makes a version the live one. One that isn't built yet is built first.",
+            description = "Make a version live, building it first if necessary.",
             footer = {"", "Example:", "  carrel published use tides 3"})
     static final class Use extends Switch {
-        @Parameters(index = "1", paramLabel = "VERSION", description = "Its number.")
+        @Parameters(index = "1", paramLabel = "VERSION", description = "Version number, as shown by `carrel published versions`.")
         int number;
 
         Use(CommandEnvironment environment) {
@@ -225,7 +224,7 @@ final class PublishedCommand implements Callable<Integer> {
 
     @Command(
             name = "back",
-            description = "Goes back to the version that was live before, at once. Doing it again undoes that.",
+            description = {"Roll back to the previous live version.", "The rollback takes effect immediately. Run the command again to undo it."},
             footer = {"", "Example:", "  carrel published back tides"})
     static final class Back extends Switch {
         Back(CommandEnvironment environment) {
@@ -236,26 +235,26 @@ final class PublishedCommand implements Callable<Integer> {
         int version(PublishedInfo app) throws Failure {
             Integer former = app.former();
             if (former != null) return former;
-            throw new Failure(Exit.FAILED, "No other version was live before; see: carrel published versions " + name);
+            throw new Failure(Exit.FAILED, "There is no previous live version to roll back to. To" + " list the versions, run: carrel published versions " + name);
         }
     }
 
     /// Changes who may open or own an app.
     abstract static class Permit extends OfOne {
-        @Parameters(index = "1..*", paramLabel = "USER", description = "Users, as to opening it.")
+        @Parameters(index = "1..*", paramLabel = "USER", description = "Users whose access to the app you want to change.")
         List<String> users = new ArrayList<>();
 
-        @Option(names = "--group", paramLabel = "GROUP", split = ",", description = "The members of a group, likewise.")
+        @Option(names = "--group", paramLabel = "GROUP", split = ",", description = "Change access for the members of this group.")
         List<String> groups = new ArrayList<>();
 
-        @Option(names = "--everybody", description = "Everybody who signs in, likewise.")
+        @Option(names = "--everybody", description = "Change access for all signed-in users.")
         boolean everybody;
 
         @Option(
                 names = "--owner",
                 paramLabel = "USER",
                 split = ",",
-                description = "A user, as to deploying and changing it.")
+                description = "Change whether this user is an owner. Owners can deploy and modify the app.")
         List<String> owners = new ArrayList<>();
 
         Permit(CommandEnvironment environment) {
@@ -269,7 +268,7 @@ final class PublishedCommand implements Callable<Integer> {
         @Override
         PublishedInfo ask(ApiClient client, PublishedInfo app) throws IOException, Failure {
             if (users.isEmpty() && groups.isEmpty() && owners.isEmpty() && !everybody)
-                throw new Failure(Exit.USAGE, "Name users, --group, --owner or --everybody.");
+                throw new Failure(Exit.USAGE, "Specify at least one user, or use --group, --owner or --everybody.");
             PublishedPermissions old = app.permissions();
             return client.post(
                     path(app) + "/permissions",
@@ -288,14 +287,14 @@ final class PublishedCommand implements Callable<Integer> {
             lines.add("Open to: " + audience(now.permissions()));
             if (now.heldBack())
                 lines.add(
-                        "Apps share the portal's origin here: an administrator must trust it before they can open it.");
+                        "Other users cannot open this app until an administrator trusts it," + " because apps on this server share the portal's web origin.");
             return lines;
         }
     }
 
     @Command(
             name = "allow",
-            description = "Lets more people open an app, or own it.",
+            description = "Give users access to an app, or add owners.",
             footer = {
                 "",
                 "Example:",
@@ -320,7 +319,7 @@ final class PublishedCommand implements Callable<Integer> {
 
     @Command(
             name = "disallow",
-            description = "Takes back what was allowed.",
+            description = "Remove users' access to an app, or remove owners.",
             footer = {"", "Example:", "  carrel published disallow tides --everybody"})
     static final class Disallow extends Permit {
         Disallow(CommandEnvironment environment) {
@@ -334,8 +333,7 @@ final class PublishedCommand implements Callable<Integer> {
                 if (!old.contains(one))
                     throw new Failure(
                             Exit.NOT_FOUND,
-                            "\"" + Formatting.clean(one) + "\" was not allowed that, so nothing was changed;"
-                                    + " \"carrel published\" shows who is.");
+                            "\"" + Formatting.clean(one) + "\" does not have this permission, so nothing was changed. To" + " see the current permissions, run: carrel published");
             return old.stream().filter(one -> !named.contains(one)).toList();
         }
 
@@ -347,10 +345,10 @@ final class PublishedCommand implements Callable<Integer> {
 
     @Command(
             name = "delete",
-            description = "Deletes an app for good, with its versions and variables. Its sessions end.",
+            description = "Permanently delete an app with its versions and variables, and stop its sessions.",
             footer = {"", "Example:", "  carrel published delete tides"})
     static final class Delete extends OfOne {
-        @Option(names = "--yes", description = "Don't ask.")
+        @Option(names = "--yes", description = "Skip the confirmation prompt.")
         boolean yes;
 
         Delete(CommandEnvironment environment) {
@@ -359,9 +357,9 @@ final class PublishedCommand implements Callable<Integer> {
 
         @Override
         PublishedInfo ask(ApiClient client, PublishedInfo app) throws IOException, Failure {
-            String question = "Delete \"" + app.title() + "\" with all its versions, and end its sessions? [y/N] ";
+            String question = "Delete \"" + app.title() + "\" with all its versions, and stop its sessions? [y/N] ";
             if (!yes && !environment.isAgreed(Formatting.clean(question)))
-                throw new Failure(Exit.FAILED, "Nothing was deleted. To delete it without a question: --yes");
+                throw new Failure(Exit.FAILED, "The app was not deleted. To skip the confirmation prompt, use --yes.");
             client.delete(path(app));
             return app;
         }

@@ -25,22 +25,22 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "quota",
         description = {
-            "Shows how many sessions you may have, and how much time is left this week.",
-            "Administrators see others, and give more for a time."
+            "Show your session limits and the time you have left this week.",
+            "Administrators can also see the quotas of other users and grant temporary increases."
         },
         footer = {
             "",
             "Example:",
-            "  carrel quota                               yours",
-            "  carrel quota --all                         everybody's, who is limited first",
-            "  carrel quota grant ada +10h --expires 7d   ten hours more a week, for seven days",
-            "  carrel quota grant ada +2                  two more sessions at once",
-            "  carrel quota end ada 1f00ba4d              ends a grant before its time"
+            "  carrel quota                              show your own quota",
+            "  carrel quota --all                        show all; users at a limit first",
+            "  carrel quota grant ada +10h --expires 7d  add 10 hours a week, for 7 days",
+            "  carrel quota grant ada +2                 allow 2 more sessions at a time",
+            "  carrel quota end ada 1f00ba4d             end a grant early"
         })
 final class QuotaCommand implements Callable<Integer> {
     private static final Pattern MORE = Pattern.compile("\\+(\\d{1,4})([mhd]?)");
     private static final String USAGE =
-            "say carrel quota, carrel quota USER, carrel quota grant USER +10h, or carrel quota end USER GRANT";
+            "Use one of: carrel quota, carrel quota USER, carrel" + " quota grant USER +10h, carrel quota end USER GRANT";
 
     private final CommandEnvironment environment;
 
@@ -50,13 +50,13 @@ final class QuotaCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "[USER | grant USER +TIME|+SESSIONS | end USER GRANT]",
             arity = "0..4",
-            description = "Nothing: yourself.")
+            description = "The user to show, or the grant to add or end. Without arguments, show your own quota.")
     List<String> words = List.of();
 
-    @Option(names = "--all", description = "Everybody who has a session, a grant, or used time this week.")
+    @Option(names = "--all", description = "Show all users who have a session or a grant, or who have used time this week.")
     boolean all;
 
-    @Option(names = "--expires", paramLabel = "TIME", description = "Of a grant: 12h, 7d; else a week.")
+    @Option(names = "--expires", paramLabel = "TIME", description = "How long the grant lasts, such as 12h or 7d (default: 7d).")
     Optional<String> expires = Optional.empty();
 
     QuotaCommand(CommandEnvironment environment) {
@@ -73,7 +73,7 @@ final class QuotaCommand implements Callable<Integer> {
         if (words.size() >= 3 && words.getFirst().equals("grant")) return grant(client, words.get(1));
         if (words.size() == 3 && words.getFirst().equals("end")) {
             client.delete(path(words.get(1)) + "/grants/" + id(words.get(2)));
-            environment.err().println("Ended.");
+            environment.err().println("Ended the grant.");
             return Exit.OK.code();
         }
         throw new Failure(Exit.USAGE, USAGE);
@@ -85,14 +85,14 @@ final class QuotaCommand implements Callable<Integer> {
 
     private static String path(String user) throws Failure {
         if (!user.matches("[a-z_][a-z0-9_.@-]{0,63}"))
-            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(user) + "\" is no user's name; " + USAGE);
+            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(user) + "\" is not a valid user name. " + USAGE);
         return ApiWords.QUOTAS + "/" + user;
     }
 
     private static String id(String text) throws Failure {
         if (!text.matches("[a-z0-9]{1,16}"))
             throw new Failure(
-                    Exit.USAGE, "\"" + Formatting.clean(text) + "\" is no grant; carrel quota USER lists them");
+                    Exit.USAGE, "\"" + Formatting.clean(text) + "\" is not a valid grant ID. To list a user's grants, run: carrel quota USER");
         return text;
     }
 
@@ -103,7 +103,7 @@ final class QuotaCommand implements Callable<Integer> {
             Matcher more = MORE.matcher(word);
             if (!more.matches())
                 throw new Failure(
-                        Exit.USAGE, "\"" + Formatting.clean(word) + "\": write +10h for time, +2 for sessions");
+                        Exit.USAGE, "\"" + Formatting.clean(word) + "\" is not a valid amount. Use a value such as +10h for time or +2 for sessions.");
             int number = Integer.parseInt(more.group(1));
             switch (more.group(2)) {
                 case "m" -> seconds += Duration.ofMinutes(number).toSeconds();
@@ -126,7 +126,7 @@ final class QuotaCommand implements Callable<Integer> {
         }
         List<List<String>> rows = new ArrayList<>();
         for (QuotaInfo quota : quotas) rows.addAll(rows(quota));
-        if (rows.isEmpty()) environment.err().println("Nothing is limited.");
+        if (rows.isEmpty()) environment.err().println("No quotas apply.");
         else
             Formatting.table(List.of("USER", "WHAT", "USED", "MOST", ""), rows, environment.colours())
                     .forEach(environment.out()::println);
@@ -134,7 +134,7 @@ final class QuotaCommand implements Callable<Integer> {
                 .flatMap(quota -> quota.silent().stream())
                 .distinct()
                 .forEach(node ->
-                        environment.err().println(Formatting.clean(node) + " didn't tell what was used there."));
+                        environment.err().println(Formatting.clean(node) + " did not respond, so usage on that server is not included."));
         return Exit.OK.code();
     }
 
@@ -145,8 +145,8 @@ final class QuotaCommand implements Callable<Integer> {
             String what = switch (limit.of()) {
                 case "user" -> "sessions";
                 case "user-in-app" -> "sessions of " + limit.name();
-                case "app" -> "everybody's sessions of " + limit.name();
-                case "group" -> "all sessions of " + limit.name();
+                case "app" -> "all users' sessions of " + limit.name();
+                case "group" -> "all sessions of group " + limit.name();
                 default -> "sessions, " + limit.of(); // of a newer server
             };
             String full = limit.used() >= limit.most() ? "full" : "";
@@ -156,11 +156,11 @@ final class QuotaCommand implements Callable<Integer> {
             boolean spent = budget.usedSeconds() >= budget.mostSeconds();
             rows.add(List.of(
                     quota.user(),
-                    "time this week" + (budget.app() == null ? "" : " with " + budget.app()),
+                    "time this week" + (budget.app() == null ? "" : " in " + budget.app()),
                     hours(budget.usedSeconds()),
                     hours(budget.mostSeconds()),
                     spent
-                            ? "used up, anew " + Formatting.ago(budget.again(), now)
+                            ? "used up, resets " + Formatting.ago(budget.again(), now)
                             : hours(budget.mostSeconds() - budget.usedSeconds()) + " left"));
         }
         for (QuotaInfo.GrantInfo grant : quota.grants())
@@ -170,7 +170,7 @@ final class QuotaCommand implements Callable<Integer> {
                     "",
                     (grant.seconds() > 0 ? "+" + hours(grant.seconds()) + " " : "")
                             + (grant.sessions() > 0 ? "+" + grant.sessions() : ""),
-                    grant.id() + ", over " + Formatting.ago(grant.until(), now)));
+                    grant.id() + ", expires " + Formatting.ago(grant.until(), now)));
         return rows;
     }
 

@@ -20,8 +20,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "rserve",
         description = {
-            "Lists who is connected to Rserve, in the whole cluster, and what the R of each uses.",
-            "\"left\" is R that still computes for a client that is gone."
+            "List or close Rserve connections.",
+            "The list covers the whole cluster and shows the resource usage of" + " each connection's R process. The state \"left\" means that R is" + " still computing although the client has disconnected."
         },
         footer = {"", "Example:", "  carrel rserve", "  carrel rserve --end n2-4711"})
 final class RserveCommand implements Callable<Integer> {
@@ -35,10 +35,10 @@ final class RserveCommand implements Callable<Integer> {
     @Option(
             names = "--end",
             paramLabel = "ID",
-            description = "End the R behind this connection, and so the connection.")
+            description = "Close this connection by stopping its R process.")
     Optional<String> end = Optional.empty();
 
-    @Option(names = "--yes", description = "Don't ask.")
+    @Option(names = "--yes", description = "Skip the confirmation prompt.")
     boolean yes;
 
     RserveCommand(CommandEnvironment environment) {
@@ -76,7 +76,7 @@ final class RserveCommand implements Callable<Integer> {
                         environment.colours())
                 .forEach(environment.out()::println);
         for (String node : all.silent())
-            environment.err().println(Formatting.clean(node) + " doesn't answer: its connections may be missing.");
+            environment.err().println(Formatting.clean(node) + " is not responding. Connections on this node may be missing from the list.");
     }
 
     private static List<String> row(ConnectionInfo one) {
@@ -106,21 +106,20 @@ final class RserveCommand implements Callable<Integer> {
                 .findFirst()
                 .orElseThrow(() -> new Failure(
                         Exit.NOT_FOUND,
-                        "there is no connection \"" + Formatting.clean(id) + "\"; \"carrel rserve\" lists them"));
-        String which = "the R of " + Formatting.clean(or(one.client())) + " (" + Formatting.clean(one.app()) + ", "
-                + one.state() + ", " + Formatting.span(Duration.ofSeconds(one.ageSeconds())) + ")";
-        if (environment.terminal() && !yes && !isMeant(id, which)) throw new Failure(Exit.FAILED, "Nothing was ended.");
+                        "Connection \"" + Formatting.clean(id) + "\" not found. To list the connections, run: carrel rserve"));
+        String which = "the R process of " + Formatting.clean(or(one.client())) + " (" + Formatting.clean(one.app()) + ", " + one.state() + ", " + Formatting.span(Duration.ofSeconds(one.ageSeconds())) + ")";
+        if (environment.terminal() && !yes && !isMeant(id, which)) throw new Failure(Exit.FAILED, "Canceled. The R process was not stopped.");
         ConnectionInfo ended = client.delete(ApiWords.CONNECTIONS + "/" + id, ConnectionInfo.class);
         if (!environment.terminal() && !yes)
-            environment.err().println("What " + which + " had computed is lost. --yes says that it is meant.");
+            environment.err().println("Unsaved results in " + which + " are lost. Use --yes to suppress this warning.");
         if (server.json) environment.out().println(Json.pretty(ended));
-        else environment.out().println("Ended " + which + ".");
+        else environment.out().println("Stopped " + which + ".");
     }
 
     private boolean isMeant(String id, String which) {
         return environment
                 .ask()
-                .apply("End " + which + "? What it computed is lost. To confirm, type " + Formatting.clean(id) + ": ")
+                .apply("Stop " + which + "? Unsaved results will be lost. To confirm, type " + Formatting.clean(id) + ": ")
                 .map(String::strip)
                 .filter(id::equals)
                 .isPresent();

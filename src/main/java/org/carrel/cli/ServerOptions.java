@@ -29,18 +29,17 @@ final class ServerOptions {
     @Option(
             names = "--url",
             paramLabel = "URL",
-            description = "Address of Carrel; else CARREL_URL, else " + USUAL + ". Also unix:/path/of/socket.")
+            description = "URL of Carrel, or unix:/path/to/socket (default: CARREL_URL if set, otherwise " + USUAL + ").")
     Optional<String> url = Optional.empty();
 
-    @Option(names = "--json", description = "Print JSON, for programs.")
+    @Option(names = "--json", description = "Print the output as JSON.")
     boolean json;
 
     @Option(
             names = "--ca",
             paramLabel = "FILE",
             description =
-                    "Certificates (PEM) by which Carrel's is believed, instead of those this machine knows; also its"
-                            + " own, where it signed itself. Else CARREL_CA, else ~/.config/carrel/ca.pem.")
+                    "PEM file of CA certificates to trust instead of the system's, or Carrel's own certificate" + " if it is self-signed (default: CARREL_CA if set, otherwise ~/.config/carrel/ca.pem).")
     Optional<Path> authorities = Optional.empty();
 
     /// where the token stands that was sent
@@ -103,7 +102,7 @@ final class ServerOptions {
         if (!me.admin() && me.groups().contains("admin"))
             throw new Failure(
                     Exit.NOT_SIGNED_IN,
-                    "everybody's are shown to a token with the scope \"admin\", which this one hasn't.\n"
+                    "Showing data for all users requires a token with the scope" + " \"admin\". Your token does not have this scope.\n"
                             + ErrorSentences.withRight(
                                     "admin", asked(environment).get()));
         return me.admin();
@@ -116,7 +115,7 @@ final class ServerOptions {
         try {
             return new ErrorSentences.Asked(address(environment).text(), sent, get);
         } catch (IllegalArgumentException malformed) {
-            return new ErrorSentences.Asked("its address", sent, get);
+            return new ErrorSentences.Asked("the configured address", sent, get);
         }
     }
 
@@ -158,8 +157,7 @@ final class ServerOptions {
         if (address instanceof ServerAddress.Web web && !web.tls() && !web.isLoopback())
             environment
                     .err()
-                    .println("warning: " + web.host() + " is reached without encryption; anybody on the way can"
-                            + " read your token or password. Use https://.");
+                    .println("warning: the connection to " + web.host() + " is not encrypted, so your token or password could" + " be intercepted. Use an https:// address.");
     }
 
     private static Optional<Token> token(CommandEnvironment environment) throws IOException {
@@ -184,7 +182,7 @@ final class ServerOptions {
         Set<PosixFilePermission> others = EnumSet.of(PosixFilePermission.GROUP_READ, PosixFilePermission.OTHERS_READ);
         others.retainAll(Files.getPosixFilePermissions(file));
         if (!others.isEmpty())
-            environment.err().println("warning: others may read " + file + "; run: chmod 600 " + file);
+            environment.err().println("warning: " + file + " is readable by other users. To fix this, run: chmod 600 " + file);
         return token;
     }
 

@@ -26,7 +26,7 @@ final class SessionChoice {
             if (byId.isPresent()) return byId.get();
         }
         if (!word.matches("[a-zA-Z0-9_-]{1,64}"))
-            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(word) + "\" is neither a session id nor an app");
+            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(word) + "\" is not a valid session ID or app name.");
         List<SessionInfo> mine = client
                 .list(ApiWords.SESSIONS + "?app=" + word + (client.isLocal() ? "&all=true" : ""), SessionInfo.class)
                 .stream()
@@ -40,19 +40,19 @@ final class SessionChoice {
         if (live.size() > 1) throw new Failure(Exit.USAGE, several(word, live));
         if (live.size() == 1) return live.getFirst();
         if (ended && !mine.isEmpty()) return mine.getFirst();
-        throw new Failure(Exit.NOT_FOUND, "you have no session of " + word + "; \"carrel sessions\" lists yours");
+        throw new Failure(Exit.NOT_FOUND, "You have no session of " + word + ". To list your sessions, run: carrel sessions");
     }
 
     private static String several(String app, List<SessionInfo> live) {
         boolean names = live.stream().map(SessionInfo::name).distinct().count() == live.size();
-        return "you have several sessions of " + app + ": "
+        return "You have several sessions of " + app + ": "
                 + live.stream()
                         .map(session -> names
                                 ? session.name()
                                 : session.name() + " on " + session.node() + " (" + session.id() + ")")
                         .map(Formatting::clean)
                         .collect(Collectors.joining(", "))
-                + (names ? "; choose one with --name, or give its id" : "; give the id of one");
+                + (names ? ". Choose one with --name, or specify the session ID." : ". Specify the session ID.");
     }
 
     private static Optional<SessionInfo> byId(ApiClient client, String id) throws IOException {

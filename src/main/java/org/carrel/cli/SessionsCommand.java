@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 /// `carrel sessions`
 @Command(
         name = "sessions",
-        description = "Lists your sessions.",
+        description = "List your sessions.",
         footer = {"", "Example:", "  carrel sessions --app faithful --watch"})
 final class SessionsCommand implements Callable<Integer> {
     private static final String CLEAR = "\u001b[H\u001b[2J";
@@ -36,16 +36,16 @@ final class SessionsCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Option(names = "--all", description = "Everybody's; for administrators.")
+    @Option(names = "--all", description = "List the sessions of all users (administrators only).")
     boolean all;
 
-    @Option(names = "--app", paramLabel = "APP", description = "Only sessions of this app.")
+    @Option(names = "--app", paramLabel = "APP", description = "List only the sessions of this app.")
     Optional<String> app = Optional.empty();
 
-    @Option(names = "--ended", description = "Also those that ended lately.")
+    @Option(names = "--ended", description = "Include sessions that ended recently.")
     boolean ended;
 
-    @Option(names = "--watch", description = "Go on showing them as they change, until Ctrl-C.")
+    @Option(names = "--watch", description = "Keep updating the list until you press Ctrl-C.")
     boolean watch;
 
     SessionsCommand(CommandEnvironment environment) {
@@ -56,7 +56,7 @@ final class SessionsCommand implements Callable<Integer> {
     public Integer call() throws IOException, Failure {
         ApiClient client = server.client(environment);
         if (all && !server.seesAll(client, environment))
-            throw new Failure(Exit.NOT_SIGNED_IN, "only administrators see everybody's; yours: carrel sessions");
+            throw new Failure(Exit.NOT_SIGNED_IN, "Only administrators can list the sessions of all users." + " To list your own sessions, run: carrel sessions");
         all |= client.isLocal(); // who asks there has none of their own
         if (watch) return follow(client);
         List<SessionInfo> sessions =
@@ -75,7 +75,7 @@ final class SessionsCommand implements Callable<Integer> {
     private void printGuests(List<GuestInfo> guests) {
         if (guests.isEmpty()) return;
         Instant now = environment.clock().instant();
-        environment.out().println("\nSigned in to RStudio itself, beside Carrel:");
+        environment.out().println("\nUsers signed in to RStudio Server directly, outside Carrel:");
         Formatting.table(
                         List.of("ACCOUNT", "NODE", "SINCE", "CPU", "MEMORY", "PROJECT"),
                         guests.stream()
@@ -114,7 +114,7 @@ final class SessionsCommand implements Callable<Integer> {
                 environment.out().flush();
             }
         }
-        throw new IOException("the server ended the stream");
+        throw new IOException("The server closed the event stream.");
     }
 
     private void redraw(Map<String, SessionInfo> sessions, ApiClient client) {
@@ -133,7 +133,7 @@ final class SessionsCommand implements Callable<Integer> {
 
     private void print(List<SessionInfo> sessions, ApiClient client) {
         if (sessions.isEmpty()) {
-            environment.out().println("No sessions. Start one with: carrel start APP");
+            environment.out().println("No sessions. To start one, run: carrel start APP");
             return;
         }
         Instant now = environment.clock().instant();
@@ -174,16 +174,14 @@ final class SessionsCommand implements Callable<Integer> {
         if (since != null)
             environment
                     .err()
-                    .println(session.id() + ": " + session.node() + " last answered " + Formatting.ago(since, now)
+                    .println(session.id() + ": server " + session.node() + " last responded " + Formatting.ago(since, now)
                             + (session.successor() == null
-                                    ? "; start anew on another machine with: carrel start " + session.app() + name
-                                            + " --elsewhere"
-                                    : "; you have " + session.successor() + " instead"));
+                                    ? ". To restart the session on another server, run: carrel start " + session.app() + name + " --elsewhere"
+                                    : ". Session " + session.successor() + " has replaced this session."));
         else if (session.successor() != null)
             environment
                     .err()
-                    .println(session.id() + ": found again on " + session.node() + ", beside " + session.successor()
-                            + "; end the one you don't need with: carrel stop ID");
+                    .println(session.id() + ": this session is reachable again on " + session.node() + ", and its replacement " + session.successor() + " is also running. To stop the session that you do not need, run: carrel stop ID");
     }
 
     private void warn(SessionInfo session, Instant now) {
@@ -192,9 +190,9 @@ final class SessionsCommand implements Callable<Integer> {
         String what = session.id() + " will be stopped " + Formatting.ago(stopsAt, now) + ": "
                 + Formatting.clean(String.valueOf(session.reason()));
         String next = Boolean.TRUE.equals(session.stopsAnyway())
-                ? "save your work"
-                : "keep it running with: carrel extend " + session.id();
-        environment.err().println(what + "; " + next);
+                ? "Save your work."
+                : "To keep the session running, run: carrel extend " + session.id();
+        environment.err().println(what + ". " + next);
     }
 
     private static String percent(@Nullable Double value) {

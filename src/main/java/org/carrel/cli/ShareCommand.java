@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "share",
         description = {
-            "Makes a link by which others come into your session, and prints it.",
-            "Who works there can do all that you can do in it, with your files."
+            "Create a link that lets other users join your session.",
+            "Unless you use --look, users who join can do everything that you can" + " do in the session, including reading and changing your files."
         },
         footer = {"", "Example:", "  carrel share faithful --look --for 2h"})
 final class ShareCommand implements Callable<Integer> {
@@ -32,28 +32,28 @@ final class ShareCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "ID|APP", description = "Id of the session, or the app when you have one session of it.")
+    @Parameters(paramLabel = "ID|APP", description = "Session ID, or the app name if you have only one session of that app.")
     String word = "";
 
-    @Option(names = "--name", paramLabel = "NAME", description = "Name of the session, when you have several.")
+    @Option(names = "--name", paramLabel = "NAME", description = "Session name, if you have several sessions of the app.")
     Optional<String> name = Optional.empty();
 
-    @Option(names = "--look", description = "They see what you see, and change nothing. Only for Shiny.")
+    @Option(names = "--look", description = "Give view-only access: users see what you see but cannot" + " change anything. Available only for Shiny apps.")
     boolean look;
 
     @Option(
             names = "--for",
             paramLabel = "TIME",
-            description = "How long they may come and stay: 15m, 2h, at most 1d; else 1h.")
+            description = "How long the link and the access last, such as 15m or 2h (default: 1h, maximum: 1d).")
     Optional<String> time = Optional.empty();
 
-    @Option(names = "--people", paramLabel = "N", description = "How many may come, at most 20; else 1.")
+    @Option(names = "--people", paramLabel = "N", description = "Number of users who can join with the link (default: 1, maximum: 20).")
     Optional<Integer> people = Optional.empty();
 
-    @Option(names = "--list", description = "List instead who may come in.")
+    @Option(names = "--list", description = "List the users and links that have access to the session.")
     boolean list;
 
-    @Option(names = "--end", description = "Be alone again instead: end all links, and send everybody away.")
+    @Option(names = "--end", description = "Stop sharing the session: revoke all links and remove all participants.")
     boolean end;
 
     ShareCommand(CommandEnvironment environment) {
@@ -89,7 +89,7 @@ final class ShareCommand implements Callable<Integer> {
             rows.add(List.of(each.user(), each.role(), each.until().toString(), "asks"));
         for (ShareLinkInfo each : sharing.links())
             rows.add(List.of("(link)", each.role(), each.until().toString(), each.came() + " of " + each.people()));
-        if (rows.isEmpty()) environment.out().println("Nobody else can come into this session.");
+        if (rows.isEmpty()) environment.out().println("This session is not shared with anyone.");
         else
             Formatting.table(List.of("WHO", "MAY", "UNTIL", ""), rows, environment.colours())
                     .forEach(environment.out()::println);

@@ -32,14 +32,14 @@ import picocli.CommandLine.Parameters;
 /// `carrel start APP`
 @Command(
         name = "start",
-        description = {"Starts an app, or returns to its session; shows each stage and prints the address."},
+        description = {"Start a session of an app and print its URL.", "If the session is already running, this command only prints" + " the URL. Otherwise it also shows the startup progress."},
         footer = {
             "",
             "Example:",
             "  carrel start faithful --name paper",
-            "  carrel start rstudio --choose size=large  of what the app offers",
-            "  carrel start faithful --on n2 --queue     on that machine, waiting until it has room",
-            "  carrel start faithful --instead notebook  when you have as many sessions as you may"
+            "  carrel start rstudio --choose size=large  choose one of the app's options",
+            "  carrel start faithful --on n2 --queue     wait for capacity on server n2",
+            "  carrel start faithful --instead notebook  stop your notebook session first"
         })
 final class StartCommand implements Callable<Integer> {
     private static final String HOLDER_SILENT = "urn:carrel:holder-silent";
@@ -50,36 +50,36 @@ final class StartCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "APP", description = "Name of the app, as in \"carrel apps\".")
+    @Parameters(paramLabel = "APP", description = "Name of the app, as shown by `carrel apps`.")
     String app = "";
 
-    @Option(names = "--name", paramLabel = "NAME", description = "Your own name for the session; else \"default\".")
+    @Option(names = "--name", paramLabel = "NAME", description = "Name for the session (default: \"default\").")
     Optional<String> name = Optional.empty();
 
     @Option(
             names = "--choose",
             paramLabel = "CHOICE=OPTION",
-            description = "What the app lets you choose, such as size=large; once for each.")
+            description = "Select an option that the app offers, such as size=large. Repeat for each choice.")
     Map<String, String> choices = new LinkedHashMap<>();
 
-    @Option(names = "--on", paramLabel = "NODE", description = "The machine; else the one with the most room.")
+    @Option(names = "--on", paramLabel = "NODE", description = "Start the session on this server (default: the server with the most free capacity).")
     Optional<String> on = Optional.empty();
 
-    @Option(names = "--queue", description = "When there is no room: wait in line, until Ctrl-C.")
+    @Option(names = "--queue", description = "If there is no free capacity, wait in the queue. Press Ctrl-C to stop waiting.")
     boolean queue;
 
     @Option(
             names = "--instead",
             paramLabel = "ID|APP",
-            description = "Ends this session of yours first; what isn't saved in it is lost.")
+            description = "Stop this session of yours before starting the new one, for example" + " to stay within your session limit. Unsaved work is lost.")
     Optional<String> instead = Optional.empty();
 
     @Option(
             names = "--elsewhere",
-            description = "Don't wait for machines that are silent and may have the session already.")
+            description = "Start a new session even if an unreachable server may already be running this session.")
     boolean elsewhere;
 
-    @Option(names = "--no-wait", description = "Don't wait until it is ready.")
+    @Option(names = "--no-wait", description = "Do not wait until the session is ready.")
     boolean noWait;
 
     StartCommand(CommandEnvironment environment) {
@@ -92,7 +92,7 @@ final class StartCommand implements Callable<Integer> {
         Instant asked = environment.clock().instant();
         if (instead.isPresent()) makeRoom(client, instead.get());
         SessionInfo begun = begin(client);
-        if (begun.state().equals("ready")) say("It is running already." + otherwise(begun));
+        if (begun.state().equals("ready")) say("The session is already running." + otherwise(begun));
         if (noWait || begun.state().equals("ready")) return finish(begun, client);
         waitUntilReady(begun.id(), client);
         SessionInfo now = client.get(ApiWords.SESSIONS + "/" + begun.id(), SessionInfo.class);
@@ -108,28 +108,28 @@ final class StartCommand implements Callable<Integer> {
         Map<String, String> has = Optional.ofNullable(begun.choices()).orElse(Map.of());
         return has.entrySet().containsAll(choices.entrySet())
                 ? ""
-                : " It was begun with " + Formatting.clean(has.toString()) + "; stop it first, or give another --name.";
+                : " It was started with the options " + Formatting.clean(has.toString()) + ". To use other options, stop the session first or choose a different --name.";
     }
 
     private void makeRoom(ApiClient client, String word) throws IOException, Failure {
         SessionInfo old = SessionChoice.find(client, word, Optional.empty(), false);
         client.delete(ApiWords.SESSIONS + "/" + old.id(), SessionInfo.class);
-        say("Ending " + old.app() + " (" + old.id() + ").");
+        say("Stopping " + old.app() + " (" + old.id() + ").");
         queue = true; // until that one has ended
     }
 
     /// One who has all that is allowed can make room.
     private Failure limited(ApiException no, List<OwnSession> own) {
-        StringBuilder text = new StringBuilder(ErrorSentences.said(no)).append(". You have:");
+        StringBuilder text = new StringBuilder(ErrorSentences.said(no)).append(". Your sessions:");
         for (OwnSession session : own)
             text.append("\n  ")
                     .append(Formatting.clean(session.id()))
                     .append("  ")
                     .append(Formatting.clean(session.app()))
                     .append(session.name().equals("default") ? "" : " · " + Formatting.clean(session.name()))
-                    .append(", begun ")
+                    .append(", started ")
                     .append(Formatting.ago(session.since(), environment.clock().instant()));
-        text.append("\nEnd one and start this: carrel start ").append(app).append(" --instead ID");
+        text.append("\nTo stop one of these sessions and start the new one, run: carrel start ").append(app).append(" --instead ID");
         return new Failure(Exit.UNAVAILABLE, text.toString());
     }
 
@@ -175,15 +175,13 @@ final class StartCommand implements Callable<Integer> {
     private String nextStep(String type, ApiClient client) throws IOException {
         return switch (type) {
             case HOLDER_SILENT ->
-                " To start anew on another machine: carrel start " + app
-                        + name.map(it -> " --name " + it).orElse("") + " --elsewhere";
+                " To start a new session on another server, run: carrel start " + app + name.map(it -> " --name " + it).orElse("") + " --elsewhere";
             case HOME_AWAY -> {
                 String user = client.get(ApiWords.ME, Me.class).user();
                 HomeInfo home = client.get(ApiWords.HOMES + "/" + user, HomeInfo.class);
                 yield HomeCopies.newest(home)
                         .filter(copy -> home.silentSince() != null)
-                        .map(copy -> " There is a copy of your files on " + copy
-                                + "; to go on with it: carrel home restore " + Formatting.clean(user))
+                        .map(copy -> " A replica of your home directory is on " + copy + ". To continue with the replica, run: carrel home restore " + Formatting.clean(user))
                         .orElse("");
             }
             default -> "";
@@ -191,8 +189,7 @@ final class StartCommand implements Callable<Integer> {
     }
 
     private static String expected(WaitInfo wait) {
-        return " It will probably take about " + Formatting.span(Duration.ofSeconds(wait.likelySeconds()))
-                + ", hardly more than " + Formatting.span(Duration.ofSeconds(wait.lateSeconds())) + ".";
+        return " The expected wait is about " + Formatting.span(Duration.ofSeconds(wait.likelySeconds())) + ", and is unlikely to exceed " + Formatting.span(Duration.ofSeconds(wait.lateSeconds())) + ".";
     }
 
     private int finish(SessionInfo session, ApiClient client) {
@@ -221,23 +218,23 @@ final class StartCommand implements Callable<Integer> {
 
     private static String sentence(ProgressInfo progress) {
         return switch (progress.stage()) {
-            case "reserved" -> "Room is reserved.";
+            case "reserved" -> "Reserved resources for the session.";
             case "queued" ->
                 progress.ahead() == 1
-                        ? "Waiting in line: 1 start is ahead."
-                        : "Waiting in line: " + progress.ahead() + " starts are ahead.";
-            case "fetching" -> "Fetching its image: " + progress.percent() + " %.";
-            case "starting" -> "Starting.";
-            case "answering" -> "Launched; waiting for its first answer.";
+                        ? "Waiting in the queue: 1 session is ahead of yours."
+                        : "Waiting in the queue: " + progress.ahead() + " sessions are ahead of yours.";
+            case "fetching" -> "Downloading the app's image: " + progress.percent() + "%.";
+            case "starting" -> "Starting the app.";
+            case "answering" -> "Waiting for the app to respond.";
             default -> "Stage: " + Formatting.clean(progress.stage()) + "."; // of a newer server
         };
     }
 
     private static Failure failure(Optional<String> cause, @Nullable List<String> log) {
         StringBuilder text =
-                new StringBuilder("It didn't start: " + Formatting.clean(cause.orElse("no cause was given")));
+                new StringBuilder("The session failed to start: " + Formatting.clean(cause.orElse("no reason was reported")));
         if (log != null && !log.isEmpty()) {
-            text.append("\nIts last lines:");
+            text.append("\nLast log lines:");
             for (String line : log) text.append("\n    ").append(Formatting.clean(line));
         }
         return new Failure(Exit.FAILED, text.toString());

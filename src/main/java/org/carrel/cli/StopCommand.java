@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /// `carrel stop ID|APP`
 @Command(
         name = "stop",
-        description = "Stops a session; what isn't saved in it is lost.",
+        description = "Stop a session. Unsaved work is lost.",
         footer = {"", "Example:", "  carrel stop faithful --yes"})
 final class StopCommand implements Callable<Integer> {
     private final CommandEnvironment environment;
@@ -26,19 +26,19 @@ final class StopCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "ID|APP", description = "Id of the session, or the app when you have one session of it.")
+    @Parameters(paramLabel = "ID|APP", description = "Session ID, or the app name if you have only one session of that app.")
     String word = "";
 
-    @Option(names = "--name", paramLabel = "NAME", description = "Name of the session, when you have several.")
+    @Option(names = "--name", paramLabel = "NAME", description = "Session name, if you have several sessions of the app.")
     Optional<String> name = Optional.empty();
 
-    @Option(names = "--reason", paramLabel = "TEXT", description = "Why, for its user to read.")
+    @Option(names = "--reason", paramLabel = "TEXT", description = "Reason for stopping the session, shown to the session's owner.")
     Optional<String> reason = Optional.empty();
 
-    @Option(names = "--yes", description = "Don't ask.")
+    @Option(names = "--yes", description = "Skip the confirmation prompt.")
     boolean yes;
 
-    @Option(names = "--no-wait", description = "Don't wait until it has ended.")
+    @Option(names = "--no-wait", description = "Do not wait until the session has stopped.")
     boolean noWait;
 
     StopCommand(CommandEnvironment environment) {
@@ -50,7 +50,7 @@ final class StopCommand implements Callable<Integer> {
         ApiClient client = server.client(environment);
         SessionInfo session = SessionChoice.find(client, word, name, false);
         if (environment.terminal() && !yes && !confirmed(session))
-            throw new Failure(Exit.FAILED, "Nothing was stopped.");
+            throw new Failure(Exit.FAILED, "Canceled. The session was not stopped.");
         String query = reason.map(it -> "?reason=" + URLEncoder.encode(it, StandardCharsets.UTF_8))
                 .orElse("");
         SessionInfo now = client.delete(ApiWords.SESSIONS + "/" + session.id() + query, SessionInfo.class);
@@ -63,11 +63,11 @@ final class StopCommand implements Callable<Integer> {
 
     /// Scripts that were written before there was a question go on; their log says what they did.
     private String lost(SessionInfo session) {
-        return "What wasn't saved in " + whose(session) + ", is lost. --yes says that it is meant.";
+        return "Unsaved work in " + whose(session) + ", is lost. Use --yes to suppress this warning.";
     }
 
     private String whose(SessionInfo session) {
-        return title(session) + " of " + Formatting.clean(session.owner()) + ", begun "
+        return Formatting.clean(session.owner()) + "'s session " + title(session) + ", started "
                 + Formatting.ago(session.since(), environment.clock().instant());
     }
 

@@ -26,8 +26,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "token",
         description = {
-            "Makes a token by which programs and this command act for you.",
-            "Asks for your password, or reads it from standard input; with --browser you say yes on a page instead."
+            "Create, list or revoke your API tokens.",
+            "A token lets the command line and other programs act on your behalf. To" + " create a token, enter your password at the prompt or on standard" + " input, or use --browser to approve the request in your browser."
         },
         footer = {"", "Example:", "  carrel token --user ada --expires 30d --save"})
 final class TokenCommand implements Callable<Integer> {
@@ -36,34 +36,34 @@ final class TokenCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Option(names = "--user", paramLabel = "USER", description = "Who you are; else the name on this machine.")
+    @Option(names = "--user", paramLabel = "USER", description = "Your Carrel user name (default: your login name on this computer).")
     Optional<String> user = Optional.empty();
 
     @Option(
             names = "--scope",
             paramLabel = "SCOPE",
             split = ",",
-            description = "use, publish, admin, metrics, nodes or pool; else use. May be given several times.")
+            description = "Scope of the token: use, publish, admin, metrics," + " nodes or pool (default: use). Can be repeated.")
     List<String> scopes = List.of();
 
     @Option(
             names = "--expires",
             paramLabel = "TIME",
-            description = "How long it holds: 90s, 15m, 12h, 30d; from 60s to 365d, else 24h.")
+            description = "Lifetime of the token, from 60s to 365d, such as 15m, 12h or 30d (default: 24h).")
     Optional<String> expires = Optional.empty();
 
     @Option(
             names = "--browser",
-            description = "Print the address of a page on which you say yes, for people without a password here.")
+            description = "Print a URL where you can approve the token" + " request. Use this if you have no Carrel password.")
     boolean browser;
 
-    @Option(names = "--save", description = "Write it to ~/.config/carrel/token, where this command finds it.")
+    @Option(names = "--save", description = "Save the token to ~/.config/carrel/token, where other carrel commands find it.")
     boolean save;
 
-    @Option(names = "--list", description = "List your tokens instead, without their secrets.")
+    @Option(names = "--list", description = "List your tokens. The secret values are not shown.")
     boolean list;
 
-    @Option(names = "--revoke", paramLabel = "ID", description = "Revoke this one instead.")
+    @Option(names = "--revoke", paramLabel = "ID", description = "Revoke the token with this ID.")
     Optional<String> revoke = Optional.empty();
 
     TokenCommand(CommandEnvironment environment) {
@@ -89,12 +89,12 @@ final class TokenCommand implements Callable<Integer> {
 
     private TokenAnswer byPassword(ServerAddress address, TokenRequest wanted) throws IOException, Failure {
         String name = user.or(() -> environment.variable("USER"))
-                .orElseThrow(() -> new Failure(Exit.USAGE, "say who you are with --user"));
+                .orElseThrow(() -> new Failure(Exit.USAGE, "Could not determine your user name. Specify it with --user."));
         String password = environment
                 .askSecret()
-                .apply("Password of " + name + ": ")
+                .apply("Password for " + name + ": ")
                 .filter(text -> !text.isEmpty())
-                .orElseThrow(() -> new Failure(Exit.USAGE, "a password is needed"));
+                .orElseThrow(() -> new Failure(Exit.USAGE, "A password is required."));
         ApiClient client = server.trusting(ApiClient.withPassword(address, name, password.toCharArray()), environment);
         try {
             return client.post(ApiWords.TOKENS, wanted, TokenAnswer.class);
@@ -103,7 +103,7 @@ final class TokenCommand implements Callable<Integer> {
                 throw new Failure(
                         Exit.NOT_SIGNED_IN,
                         ErrorSentences.said(refused)
-                                + "\nWho signs in by a provider has no password here: carrel token --browser");
+                                + "\nIf you sign in through an identity provider and have" + " no Carrel password, run: carrel token --browser");
             throw refused;
         }
     }
@@ -111,12 +111,12 @@ final class TokenCommand implements Callable<Integer> {
     private void save(TokenAnswer made) throws IOException {
         Path file = ServerOptions.tokenFile(environment);
         Path directory = file.toAbsolutePath().getParent();
-        if (directory == null) throw new IOException("no directory for " + file);
+        if (directory == null) throw new IOException("Could not determine the parent directory of " + file);
         Files.createDirectories(directory);
         AtomicFile.replace(file, (made.token() + "\n").getBytes(StandardCharsets.US_ASCII));
         if (server.json)
             environment.out().println(Json.pretty(Map.of("file", file.toString(), "expires", made.expires())));
-        else environment.out().println("Saved to " + file + "; it holds until " + made.expires() + ".");
+        else environment.out().println("Saved the token to " + file + ". The token expires at " + made.expires() + ".");
     }
 
     private int list() throws IOException {
@@ -141,9 +141,9 @@ final class TokenCommand implements Callable<Integer> {
     }
 
     private int revoke(String id) throws IOException, Failure {
-        if (!id.matches("[a-zA-Z0-9_-]{1,64}")) throw new Failure(Exit.USAGE, "not the id of a token");
+        if (!id.matches("[a-zA-Z0-9_-]{1,64}")) throw new Failure(Exit.USAGE, "Invalid token ID. To list your tokens, run: carrel token --list");
         server.client(environment).delete(ApiWords.TOKENS + "/" + id);
-        if (!server.json) environment.out().println("Revoked.");
+        if (!server.json) environment.out().println("Revoked the token.");
         return Exit.OK.code();
     }
 
@@ -151,7 +151,7 @@ final class TokenCommand implements Callable<Integer> {
     static Long seconds(String text) {
         if (!text.matches("[0-9]{1,9}[smhd]"))
             throw new IllegalArgumentException(
-                    "--expires: write 90s, 15m, 12h or 30d, not \"" + Formatting.clean(text) + "\"");
+                    "\"" + Formatting.clean(text) + "\" is not a valid duration. Use a value such as 90s, 15m, 12h or 30d.");
         long count = Long.parseLong(text.substring(0, text.length() - 1));
         Duration length = switch (text.charAt(text.length() - 1)) {
             case 's' -> Duration.ofSeconds(count);

@@ -22,14 +22,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "tunnel",
         description = {
-            "Makes a port of this machine that leads to an Rserve behind Carrel, over its ordinary HTTPS port and through any proxy.",
-            "Programs connect to it as to an Rserve of their own. Runs until Ctrl-C."
+            "Forward a local port to an Rserve app on Carrel.",
+            "The tunnel uses Carrel's normal HTTPS port and works through HTTP" + " proxies. Clients connect to the local port as if Rserve were" + " running on this computer. Press Ctrl-C to close the tunnel."
         },
         footer = {
             "",
             "Example:",
             "  carrel tunnel rserve --to https://r.lab.example",
-            "and in R, for example: RSclient::RS.connect(\"127.0.0.1\", 6311)"
+            "Then, in R: RSclient::RS.connect(\"127.0.0.1\", 6311)"
         })
 final class TunnelCommand implements Callable<Integer> {
     private static final Duration SAID_AGAIN = Duration.ofMinutes(1);
@@ -41,41 +41,39 @@ final class TunnelCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "APP",
-            description = "Name of the app. rserve is the one of that kind, where there is one that you may use.")
+            description = "Name of the Rserve app. If only one Rserve app is" + " available to you, you can use the name \"rserve\".")
     String app = "";
 
     @Option(
             names = {"--to", "--url"},
             paramLabel = "URL",
-            description = "Address of Carrel; else CARREL_URL, else http://localhost:8080.")
+            description = "URL of Carrel (default: CARREL_URL if set, otherwise http://localhost:8080).")
     Optional<String> to = Optional.empty();
 
     @Option(
             names = "--listen",
             paramLabel = "ADDRESS:PORT",
-            description = "Where programs connect; else 127.0.0.1:6311. Port 0 picks a free one.")
+            description = "Local address to listen on (default: 127.0.0.1:6311). Port 0 selects a free port.")
     String listen = "127.0.0.1:6311";
 
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "Holds the token, read for each connection; else CARREL_TOKEN_FILE, CARREL_TOKEN, "
-                    + "~/.config/carrel/token.")
+            description = "Read the token from this file for each connection (default: the first" + " available of CARREL_TOKEN_FILE, CARREL_TOKEN and ~/.config/carrel/token).")
     Optional<Path> tokenFile = Optional.empty();
 
     @Option(
             names = "--ca",
             paramLabel = "FILE",
             description =
-                    "Certificates (PEM) by which Carrel's is believed; also its own, where it signed itself. Else CARREL_CA,"
-                            + " else ~/.config/carrel/ca.pem.")
+                    "PEM file of CA certificates to trust, or Carrel's own certificate if it is" + " self-signed (default: CARREL_CA if set, otherwise ~/.config/carrel/ca.pem).")
     Optional<Path> authorities = Optional.empty();
 
     @Option(
             names = "--proxy",
             paramLabel = "URL",
             description =
-                    "HTTP proxy, http://[user:password@]host:port; else https_proxy and no_proxy. none: no proxy.")
+                    "HTTP proxy, as http://[user:password@]host:port, or \"none\" to" + " connect directly (default: taken from https_proxy and no_proxy).")
     Optional<String> proxy = Optional.empty();
 
     TunnelCommand(CommandEnvironment environment) {
@@ -95,13 +93,10 @@ final class TunnelCommand implements Callable<Integer> {
             if (!tunnel.address().getAddress().isLoopbackAddress())
                 environment
                         .err()
-                        .println("warning: whoever reaches " + shown(tunnel.address())
-                                + " can run commands in R in your name");
+                        .println("warning: anyone who can connect to " + shown(tunnel.address()) + " can run R code as you");
             environment
                     .out()
-                    .println("R answers at " + shown(tunnel.address()) + ", by way of "
-                            + far.gateway().text() + far.path()
-                            + far.proxy().map(it -> " and the proxy " + it).orElse("") + "; Ctrl-C ends it");
+                    .println("Forwarding " + shown(tunnel.address()) + " to " + far.gateway().text() + far.path() + far.proxy().map(it -> " through the proxy " + it).orElse("") + ". Press Ctrl-C to stop.");
             tunnel.run();
         }
         return Exit.OK.code();
@@ -109,11 +104,11 @@ final class TunnelCommand implements Callable<Integer> {
 
     private RemoteFront far() throws IOException, Failure {
         if (!app.matches("[a-z0-9][a-z0-9_-]{0,39}"))
-            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(app) + "\" is no name of an app.");
+            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(app) + "\" is not a valid app name.");
         ServerAddress address = ServerAddress.parse(
                 to.or(() -> environment.variable("CARREL_URL")).orElse(ServerOptions.USUAL));
         if (!(address instanceof ServerAddress.Web gateway))
-            throw new Failure(Exit.USAGE, "A tunnel leads to an http:// or https:// address.");
+            throw new Failure(Exit.USAGE, "A tunnel requires an http:// or https:// address.");
         ServerOptions.warnIfReadable(gateway, environment);
         Optional<WebProxy> between = proxy.isEmpty()
                 ? WebProxy.ofEnvironment(environment::variable, gateway)
@@ -136,7 +131,7 @@ final class TunnelCommand implements Callable<Integer> {
                 .variable("CARREL_TOKEN")
                 .orElseThrow(() -> new Failure(
                         Exit.NOT_SIGNED_IN,
-                        "There is no token. Get one with: carrel token --save --url " + gateway.text()));
+                        "No token found. To get a token, run: carrel token --save --url " + gateway.text()));
         return fixed::strip;
     }
 
@@ -146,7 +141,7 @@ final class TunnelCommand implements Callable<Integer> {
         if (trouble.equals(said) && now.isBefore(saidAt.plus(SAID_AGAIN))) return;
         said = trouble;
         saidAt = now;
-        environment.err().println("a program was refused: " + Formatting.clean(trouble));
+        environment.err().println("Refused a client connection: " + Formatting.clean(trouble));
     }
 
     private static InetSocketAddress address(String text) throws IOException, Failure {
@@ -157,7 +152,7 @@ final class TunnelCommand implements Callable<Integer> {
         String port = text.substring(colon + 1);
         if (!port.matches("[0-9]{1,5}") || Integer.parseInt(port) > 65_535 || host.isEmpty())
             throw new Failure(
-                    Exit.USAGE, "--listen is given as 127.0.0.1:6311, not \"" + Formatting.clean(text) + "\".");
+                    Exit.USAGE, "\"" + Formatting.clean(text) + "\" is not a valid address for --listen. Use ADDRESS:PORT, such as 127.0.0.1:6311.");
         return new InetSocketAddress(InetAddress.getByName(host), Integer.parseInt(port));
     }
 

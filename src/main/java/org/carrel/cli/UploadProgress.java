@@ -25,7 +25,7 @@ final class UploadProgress implements LongConsumer, AutoCloseable {
         long step = environment.terminal() ? percent : sent / SAID_EVERY;
         if (step == saidStep) return;
         saidStep = step;
-        String words = "Uploading: " + percent + " % of " + Formatting.bytes(bytes);
+        String words = "Uploading: " + percent + "% of " + Formatting.bytes(bytes);
         environment.err().print(environment.terminal() ? "\r" + words : words + "\n");
         environment.err().flush();
     }

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
 /// `carrel user list | add | import | invite | groups | password | sign-out | disable | enable | remove`
 @Command(
         name = "user",
-        description = "Users whom no users file names. They are known on all machines of the cluster.",
+        description = {"Manage users.", "These commands change the user registry, which is shared by all" + " nodes of the cluster. They do not edit the users file."},
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
             "  carrel user add ada --group stats",
             "  carrel user import class.csv",
             "",
-            "Help on a command: carrel user COMMAND --help"
+            "For help on a command, run: carrel user COMMAND --help"
         })
 final class UserCommand implements Runnable {
     @Spec
@@ -70,24 +70,23 @@ final class UserCommand implements Runnable {
         if (!user.matches("[a-z_][a-z0-9_.@-]{0,63}"))
             throw new Failure(
                     Exit.USAGE,
-                    "\"" + Formatting.clean(user)
-                            + "\" can't be a user: take 1 to 64 of a-z 0-9 _ . @ -, first a letter.");
+                    "\"" + Formatting.clean(user) + "\" is not a valid user name. Use 1 to 64 characters" + " (a-z 0-9 _ . @ -), starting with a letter.");
         return ApiWords.USERS + "/" + user;
     }
 
     /// Typed twice, or once from a pipe.
     private static String newPassword(CommandEnvironment environment, String of) throws Failure {
         String password =
-                environment.askSecret().apply("New password of " + of + ": ").orElse("");
+                environment.askSecret().apply("New password for " + of + ": ").orElse("");
         boolean isSame = !environment.terminal()
-                || environment.askSecret().apply("The same again: ").orElse("").equals(password);
-        if (!isSame) throw new Failure(Exit.USAGE, "That was another one; nothing was changed.");
+                || environment.askSecret().apply("Confirm new password: ").orElse("").equals(password);
+        if (!isSame) throw new Failure(Exit.USAGE, "The passwords do not match. Nothing was changed.");
         return password;
     }
 
     @Command(
             name = "list",
-            description = "Lists everybody who may sign in, or was shut out.",
+            description = "List all users, including disabled users.",
             footer = {"", "Example:", "  carrel user list"})
     static final class Listing implements Callable<Integer> {
         private final CommandEnvironment environment;
@@ -143,9 +142,7 @@ final class UserCommand implements Runnable {
                 environment.out().println(made.link());
                 environment
                         .err()
-                        .println(what + ". Give " + made.user().user()
-                                + " this link to choose a password; it holds until " + made.expires()
-                                + ". Whoever has it can come in.");
+                        .println(what + ". Send this link to " + made.user().user() + " to set a password. The link expires at " + made.expires() + ". Anyone who has the link can sign in as this user.");
             }
         }
 
@@ -159,7 +156,7 @@ final class UserCommand implements Runnable {
         @Parameters(
                 index = "0",
                 paramLabel = "USER",
-                description = "The user's name, as \"carrel user list\" shows it.")
+                description = "User name, as shown by `carrel user list`.")
         String user = "";
 
         ChangeOfOne(CommandEnvironment environment) {
@@ -169,13 +166,13 @@ final class UserCommand implements Runnable {
 
     @Command(
             name = "add",
-            description = "Adds a user, and prints a link by which they choose a password.",
+            description = "Add a user and print a link for setting their password.",
             footer = {"", "Example:", "  carrel user add ada --group stats", "  carrel user add ada --password"})
     static final class Add extends ChangeOfOne {
-        @Option(names = "--group", paramLabel = "GROUP", split = ",", description = "May be given several times.")
+        @Option(names = "--group", paramLabel = "GROUP", split = ",", description = "Add the user to this group. Can be repeated.")
         List<String> groups = List.of();
 
-        @Option(names = "--password", description = "Ask for a password instead, or read it from standard input.")
+        @Option(names = "--password", description = "Set the password now instead of printing a link. The" + " password is read from the prompt or from standard input.")
         boolean password;
 
         Add(CommandEnvironment environment) {
@@ -196,9 +193,9 @@ final class UserCommand implements Runnable {
     @Command(
             name = "invite",
             description = {
-                "Prints a new link by which a user chooses a password.",
-                "With --group one link for a class: whoever has it becomes a user, until the group is full.",
-                "With --group and --end, the links there are for that class no longer work."
+                "Create a password reset link for a user, or a sign-up link for a class.",
+                "With --group, anyone who has the link can create an" + " account in that group until the group is full.",
+                "With --group and --end, revoke all existing sign-up links for that group."
             },
             footer = {
                 "",
@@ -208,25 +205,25 @@ final class UserCommand implements Runnable {
                 "  carrel user invite --group stats --end"
             })
     static final class Invite extends Change {
-        @Parameters(index = "0", arity = "0..1", paramLabel = "USER", description = "Who has forgotten the password.")
+        @Parameters(index = "0", arity = "0..1", paramLabel = "USER", description = "User who needs to set a new password.")
         String user = "";
 
-        @Option(names = "--group", paramLabel = "GROUP", description = "The group that a class comes into.")
+        @Option(names = "--group", paramLabel = "GROUP", description = "Create a sign-up link that adds new users to this group.")
         String group = "";
 
         @Option(
                 names = "--places",
                 paramLabel = "N",
-                description = "How many members the group may have then, 1 to 1000.")
+                description = "Maximum number of members in the group, from 1 to 1000.")
         int places;
 
         @Option(
                 names = "--expires",
                 paramLabel = "TIME",
-                description = "How long a link for a class holds: 12h, 30d; else 7d.")
+                description = "Lifetime of the sign-up link, such as 12h or 30d (default: 7d).")
         Optional<String> expires = Optional.empty();
 
-        @Option(names = "--end", description = "End the links for a class that were made until now.")
+        @Option(names = "--end", description = "Revoke all existing sign-up links for the group.")
         boolean end;
 
         Invite(CommandEnvironment environment) {
@@ -236,16 +233,16 @@ final class UserCommand implements Runnable {
         @Override
         public Integer call() throws IOException, Failure {
             if (user.isEmpty() == group.isEmpty())
-                throw new Failure(Exit.USAGE, "Name either a USER, or a --group with its --places.");
+                throw new Failure(Exit.USAGE, "Specify either a user name, or --group with --places.");
             if (end) return endLinks();
             if (group.isEmpty()) {
                 String path = path(user) + "/invitation";
                 sayLink(
                         ask(client -> client.post(path, Map.of(), UserInvitation.class)),
-                        "The old password holds until then");
+                        "The old password stays valid until the link is used");
                 return Exit.OK.code();
             }
-            if (places < 1) throw new Failure(Exit.USAGE, "How many may come? --places 30");
+            if (places < 1) throw new Failure(Exit.USAGE, "Specify the maximum size of the group with --places, such as --places 30.");
             OpenInvitationRequest wanted = new OpenInvitationRequest(
                     group, places, expires.map(TokenCommand::seconds).orElse(null));
             OpenInvitation made = ask(client -> client.post(ApiWords.OPEN_INVITATIONS, wanted, OpenInvitation.class));
@@ -253,36 +250,35 @@ final class UserCommand implements Runnable {
             if (!server.options.json)
                 environment
                         .err()
-                        .println("Whoever has this link becomes a user in " + group + " until " + made.expires()
-                                + ", or until it has " + places + " members.");
+                        .println("Anyone who has this link can create an account in the group " + group + ". The link expires at " + made.expires() + ", or when the group has " + places + " members.");
             return Exit.OK.code();
         }
 
         private int endLinks() throws IOException, Failure {
             if (!group.matches("[a-zA-Z0-9_][a-zA-Z0-9_.@-]{0,63}"))
-                throw new Failure(Exit.USAGE, "Whose links? --group stats --end");
+                throw new Failure(Exit.USAGE, "--end requires a valid group name, such as --group stats --end.");
             ask(client -> {
                 client.delete(ApiWords.OPEN_INVITATIONS + "/" + group);
                 return group;
             });
-            say(Map.of(), "The links into " + group + " that were made until now let nobody in any more.");
+            say(Map.of(), "Revoked all existing sign-up links for the group " + group + ".");
             return Exit.OK.code();
         }
     }
 
     @Command(
             name = "groups",
-            description = "Shows the groups of a user, or changes them.",
+            description = "Show or change the groups of a user.",
             footer = {"", "Example:", "  carrel user groups ada", "  carrel user groups ada --add stats --remove old"})
     static final class Groups extends ChangeOfOne {
         @Option(
                 names = "--add",
                 paramLabel = "GROUP",
                 split = ",",
-                description = "Into these; may be given several times.")
+                description = "Add the user to this group. Can be repeated.")
         List<String> add = List.of();
 
-        @Option(names = "--remove", paramLabel = "GROUP", split = ",", description = "Out of these.")
+        @Option(names = "--remove", paramLabel = "GROUP", split = ",", description = "Remove the user from this group. Can be repeated.")
         List<String> remove = List.of();
 
         Groups(CommandEnvironment environment) {
@@ -297,7 +293,7 @@ final class UserCommand implements Runnable {
                 GroupsRequest wanted = new GroupsRequest(add, remove);
                 now = ask(client -> client.post(path, wanted, UserInfo.class));
             }
-            say(now, now.groups().isEmpty() ? user + " is in no group." : String.join(",", now.groups()));
+            say(now, now.groups().isEmpty() ? user + " is not in any group." : String.join(",", now.groups()));
             return Exit.OK.code();
         }
 
@@ -306,16 +302,16 @@ final class UserCommand implements Runnable {
                     .filter(it -> it.user().equals(user))
                     .findFirst()
                     .orElseThrow(() -> new Failure(
-                            Exit.NOT_FOUND, "there is no user " + user + "; \"carrel user list\" shows all"));
+                            Exit.NOT_FOUND, "User " + user + " not found. To list the users, run: carrel user list"));
         }
     }
 
     @Command(
             name = "password",
-            description = "Changes your password, or as an administrator that of USER.",
+            description = "Change your own password, or another user's password (administrators only).",
             footer = {"", "Example:", "  carrel user password", "  carrel user password ada"})
     static final class Password extends Change {
-        @Parameters(index = "0", arity = "0..1", paramLabel = "USER", description = "Somebody else.")
+        @Parameters(index = "0", arity = "0..1", paramLabel = "USER", description = "User whose password to change (default: yourself).")
         String user = "";
 
         Password(CommandEnvironment environment) {
@@ -326,23 +322,23 @@ final class UserCommand implements Runnable {
         public Integer call() throws IOException, Failure {
             if (user.isEmpty()) {
                 server.ask(environment, false, client -> {
-                    client.post(ApiWords.OWN_PASSWORD, new PasswordRequest(newPassword(environment, "your own")));
+                    client.post(ApiWords.OWN_PASSWORD, new PasswordRequest(newPassword(environment, "your account")));
                     return user;
                 });
-                say(Map.of(), "Changed. Browsers that were signed in by the old one are out.");
+                say(Map.of(), "Changed your password. Browsers that signed in with the old password are now signed out.");
                 return Exit.OK.code();
             }
             String path = path(user) + "/password";
             UserInfo now = ask(
                     client -> client.post(path, new PasswordRequest(newPassword(environment, user)), UserInfo.class));
-            say(now, "Changed. Whoever was signed in as " + user + " is out.");
+            say(now, "Changed the password. " + user + " is now signed out of all browsers.");
             return Exit.OK.code();
         }
     }
 
     @Command(
             name = "sign-out",
-            description = "Ends all sign-ins of a user in browsers. Tokens and sessions stay.",
+            description = "Sign a user out of all browsers. The user's tokens and sessions are not affected.",
             footer = {"", "Example:", "  carrel user sign-out ada"})
     static final class SignOut extends ChangeOfOne {
         SignOut(CommandEnvironment environment) {
@@ -356,14 +352,14 @@ final class UserCommand implements Runnable {
                 client.post(path, Map.of());
                 return user;
             });
-            say(Map.of("signedOut", user), user + " must sign in anew in every browser.");
+            say(Map.of("signedOut", user), user + " is now signed out of all browsers.");
             return Exit.OK.code();
         }
     }
 
     @Command(
             name = "disable",
-            description = "Lets nobody in as this user any more, at once. Sessions run on.",
+            description = "Disable a user immediately. The user's sessions keep running.",
             footer = {"", "Example:", "  carrel user disable ada"})
     static final class Disable extends ChangeOfOne {
         Disable(CommandEnvironment environment) {
@@ -375,14 +371,14 @@ final class UserCommand implements Runnable {
             String path = path(user) + "/disable";
             say(
                     ask(client -> client.post(path, Map.of(), UserInfo.class)),
-                    user + " is out. Back in by: carrel user enable " + user);
+                    user + " is now disabled. To undo this, run: carrel user enable " + user);
             return Exit.OK.code();
         }
     }
 
     @Command(
             name = "enable",
-            description = "Lets a user in again who was disabled.",
+            description = "Enable a disabled user.",
             footer = {"", "Example:", "  carrel user enable ada"})
     static final class Enable extends ChangeOfOne {
         Enable(CommandEnvironment environment) {
@@ -392,7 +388,7 @@ final class UserCommand implements Runnable {
         @Override
         public Integer call() throws IOException, Failure {
             String path = path(user) + "/enable";
-            say(ask(client -> client.post(path, Map.of(), UserInfo.class)), user + " may sign in again.");
+            say(ask(client -> client.post(path, Map.of(), UserInfo.class)), user + " is now enabled and can sign in again.");
             return Exit.OK.code();
         }
     }
@@ -400,18 +396,18 @@ final class UserCommand implements Runnable {
     @Command(
             name = "remove",
             description = {
-                "Removes users. Their files stay, and whoever gets the name later gets them too.",
-                "In a script it needs --yes."
+                "Remove users.", "Their files are kept. If you later add a user with" + " the same name, that user gets the files.",
+                "In scripts, --yes is required."
             },
             footer = {"", "Example:", "  carrel user remove ada"})
     static final class Remove extends Change {
         @Parameters(
                 arity = "1..*",
                 paramLabel = "USER",
-                description = "Their names, as \"carrel user list\" shows them.")
+                description = "User names, as shown by `carrel user list`.")
         List<String> users = List.of();
 
-        @Option(names = "--yes", description = "Don't ask.")
+        @Option(names = "--yes", description = "Skip the confirmation prompt.")
         boolean yes;
 
         Remove(CommandEnvironment environment) {
@@ -423,8 +419,8 @@ final class UserCommand implements Runnable {
             List<String> paths = new ArrayList<>();
             for (String user : users) paths.add(path(user));
             String names = String.join(", ", users);
-            if (!yes && !environment.isAgreed("Remove " + names + "? Nobody can sign in by that name then. [y/N] "))
-                throw new Failure(Exit.FAILED, "Nobody was removed. To do it without a question: --yes");
+            if (!yes && !environment.isAgreed("Remove " + names + "? Removed users can no longer sign in. [y/N] "))
+                throw new Failure(Exit.FAILED, "No users were removed. To skip the confirmation prompt, use --yes.");
             ask(client -> {
                 for (String path : paths) client.delete(path);
                 return users;

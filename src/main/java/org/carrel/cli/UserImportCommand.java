@@ -24,8 +24,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "import",
         description = {
-            "Adds the people of a class list (CSV, as spreadsheets and learning platforms save it), or of a users file.",
-            "Shows first what it will do. In a script it needs --yes."
+            "Import users from a class list or a users file.",
+            "A class list is a CSV file exported from a spreadsheet or learning platform. This" + " command shows a preview and asks for confirmation. In scripts, --yes is required."
         },
         footer = {
             "",
@@ -43,23 +43,23 @@ final class UserImportCommand implements Callable<Integer> {
     @Mixin
     ProvenServer server = new ProvenServer();
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "The list.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "Class list (CSV) or users file to import.")
     Path file = Path.of("");
 
     @Option(
             names = "--group",
             paramLabel = "GROUP",
             split = ",",
-            description = "For all of them, beside those of the list.")
+            description = "Add all imported users to this group, in addition to the groups in the file.")
     List<String> groups = List.of();
 
-    @Option(names = "--mail", description = "Send each their link, to the address in the list.")
+    @Option(names = "--mail", description = "Email each user their invitation link, using the address in the class list.")
     boolean mail;
 
-    @Option(names = "--csv", description = "Print the links as comma-separated values, for spreadsheets.")
+    @Option(names = "--csv", description = "Print the invitation links as CSV.")
     boolean csv;
 
-    @Option(names = "--yes", description = "Don't ask.")
+    @Option(names = "--yes", description = "Skip the confirmation prompt.")
     boolean yes;
 
     UserImportCommand(CommandEnvironment environment) {
@@ -78,11 +78,11 @@ final class UserImportCommand implements Callable<Integer> {
         long changes = count(plan, "new") + count(plan, "changed");
         if (changes == 0) {
             if (server.options.json) environment.out().println(Json.pretty(plan));
-            else environment.err().println("There is nothing to do.");
+            else environment.err().println("There are no changes to import.");
             return Exit.OK.code();
         }
-        if (!yes && !environment.isAgreed("Do that? [y/N] "))
-            throw new Failure(Exit.FAILED, "Nobody was added. To do it without a question: --yes");
+        if (!yes && !environment.isAgreed("Import these users? [y/N] "))
+            throw new Failure(Exit.FAILED, "No users were imported. To skip the confirmation prompt, use --yes.");
         RosterInfo done = send(client, list, "apply=true" + (mail ? "&mail=true" : ""));
         if (server.options.json) environment.out().println(Json.pretty(done));
         else links(done);
@@ -100,8 +100,7 @@ final class UserImportCommand implements Callable<Integer> {
         if (plan.guessed() != null)
             environment
                     .err()
-                    .println("It was read as " + Formatting.clean(plan.guessed())
-                            + ". Where names look wrong, save it as \"CSV UTF-8\".");
+                    .println("The file's encoding was guessed to be " + Formatting.clean(plan.guessed()) + ". If names look wrong, save the file as \"CSV UTF-8\".");
         List<List<String>> rows = new ArrayList<>();
         for (RosterLine line : plan.items())
             if (!line.what().equals("same") && (line.what().equals("skipped") || rows.size() < SHOWN_MOST))
@@ -116,8 +115,7 @@ final class UserImportCommand implements Callable<Integer> {
                     .forEach(environment.err()::println);
         environment
                 .err()
-                .println("New: " + count(plan, "new") + ", with more groups: " + count(plan, "changed")
-                        + ", as they are: " + count(plan, "same") + ", skipped: " + count(plan, "skipped") + ".");
+                .println("New users: " + count(plan, "new") + ", added to groups: " + count(plan, "changed") + ", unchanged: " + count(plan, "same") + ", skipped: " + count(plan, "skipped") + ".");
     }
 
     private void links(RosterInfo done) {
@@ -140,11 +138,11 @@ final class UserImportCommand implements Callable<Integer> {
         }
         long unsent = links.stream().filter(it -> !it.mailed()).count();
         if (mail && unsent > 0)
-            environment.err().println("Not sent by mail: " + unsent + ". Hand these links out yourself.");
+            environment.err().println("Links that could not be emailed: " + unsent + ". Send these links to the users yourself.");
         if (!links.isEmpty())
             environment
                     .err()
-                    .println("Each link is for one person, who chooses a password there. Whoever has it can come in.");
+                    .println("Each link lets one user set a password. Anyone who has a link can sign in as that user.");
     }
 
     private static long count(RosterInfo plan, String what) {
@@ -156,7 +154,7 @@ final class UserImportCommand implements Callable<Integer> {
             byte[] list = in.readNBytes(BYTES_MOST + 1);
             if (list.length > BYTES_MOST)
                 throw new Failure(
-                        Exit.USAGE, "The file is larger than 1 MiB. Save the columns that are needed, alone.");
+                        Exit.USAGE, "The file is larger than 1 MiB. Remove the columns that are not needed and try again.");
             return list;
         }
     }

@@ -51,8 +51,7 @@ final class AppFiles {
         files.walk(files.root, "", Exclusions.USUAL);
         for (String path : listed)
             if (!files.has(path))
-                throw new UnpublishableException(Manifest.FILE + " lists \"" + path + "\", which is no file in "
-                        + directory + "; write the manifest again, or remove it");
+                throw new UnpublishableException(Manifest.FILE + " lists the file \"" + path + "\", which was not found in " + directory + ". Regenerate or remove the manifest.");
         return files;
     }
 
@@ -91,7 +90,7 @@ final class AppFiles {
         Path real = directory.toRealPath();
         if (!entered.add(real))
             throw new UnpublishableException(
-                    prefix + " is a link to a directory that it lies in; remove it, or name it in .rscignore");
+                    prefix + " is a symbolic link to one of its own parent" + " directories. Remove the link, or add it to .rscignore.");
         Exclusions exclusions = above.within(directory, prefix);
         for (Path file : children(directory)) {
             String path = prefix + file.getFileName();
@@ -107,18 +106,16 @@ final class AppFiles {
         if (++entries > MOST) throw tooMany();
         if (Files.isSymbolicLink(file)) requireFollowable(file, path);
         if (Files.isDirectory(file)) walk(file, path + "/", exclusions);
-        else if (!Files.isRegularFile(file)) leftOut.put(path, "neither a file nor a directory");
+        else if (!Files.isRegularFile(file)) leftOut.put(path, "not a regular file or directory");
         else if (!Files.isReadable(file)) throw new AccessDeniedException(file.toString());
         else sizes.put(path, Files.size(file));
     }
 
     private void requireFollowable(Path link, String path) throws IOException, UnpublishableException {
         if (!Files.exists(link))
-            throw new UnpublishableException(path + " is a link to " + Files.readSymbolicLink(link)
-                    + ", which isn't there; remove it, or name it in .rscignore");
+            throw new UnpublishableException(path + " is a symbolic link to " + Files.readSymbolicLink(link) + ", which does not exist. Remove the link, or add it to .rscignore.");
         if (!leavesByLinks && !link.toRealPath().startsWith(root))
-            throw new UnpublishableException(path + " is a link to " + link.toRealPath() + ", outside the app's"
-                    + " directory; send that along with --follow-links, or name the link in .rscignore");
+            throw new UnpublishableException(path + " is a symbolic link to " + link.toRealPath() + ", which is outside the app's directory. Use --follow-links" + " to upload the target, or add the link to .rscignore.");
     }
 
     private Optional<String> unlisted(String path) {
@@ -141,6 +138,6 @@ final class AppFiles {
 
     private UnpublishableException tooMany() {
         return new UnpublishableException(
-                root + " has more than 100,000 files; name what the app doesn't need in .rscignore");
+                root + " has more than 100,000 files. Add the files that the app does not need to .rscignore.");
     }
 }

@@ -37,12 +37,12 @@ record Entrypoint(BundleKind mode, String file, Optional<String> object) {
                 ? kind.get()
                 : modeOf(files, file)
                         .orElseThrow(() -> new UnpublishableException(
-                                "can't tell what kind of app " + file + " is; say it with --kind"));
+                                "Could not detect the kind of app from " + file + ". Specify the kind with --kind."));
         if (mode != BundleKind.STATIC && !file.matches("(?i)" + namesOf(mode)))
-            throw new UnpublishableException("an app of the kind " + mode.word() + " can't begin with " + file
+            throw new UnpublishableException("The main file of a " + mode.word() + " app cannot be " + file
                     + (mode == BundleKind.SHINY
-                            ? "; it needs an app.R or a server.R at the top"
-                            : "; name another --kind or --entrypoint"));
+                            ? ". The app needs an app.R or server.R file in its top-level directory."
+                            : ". Specify a different --kind or --entrypoint."));
         return new Entrypoint(mode, file, object);
     }
 
@@ -51,8 +51,7 @@ record Entrypoint(BundleKind mode, String file, Optional<String> object) {
         return Stream.of(path, path.replace('.', '/') + ".py")
                 .filter(files::has)
                 .findFirst()
-                .orElseThrow(() -> new UnpublishableException("--entrypoint " + named
-                        + " is not among the files that are sent; name it from the app's directory"));
+                .orElseThrow(() -> new UnpublishableException("--entrypoint " + named + " is not one of the files to upload. Specify a path relative to the app's directory."));
     }
 
     private static String found(AppFiles files, Optional<BundleKind> kind) throws IOException, UnpublishableException {
@@ -69,9 +68,7 @@ record Entrypoint(BundleKind mode, String file, Optional<String> object) {
             if (kind.isPresent() && !all.isEmpty()) return oneOf(all);
         }
         throw new UnpublishableException(
-                "found no " + kind.map(it -> it.word() + " ").orElse("") + "app in " + files.file("")
-                        + ". One begins with an app.R, server.R, plumber.R, .Rmd, .qmd, .ipynb, .html or .py file at the"
-                        + " top; name another with --entrypoint and --kind");
+                "No " + kind.map(it -> it.word() + " ").orElse("") + "app found in " + files.file("") + ". The top-level directory must contain an app.R, server.R, plumber.R, .Rmd, .qmd," + " .ipynb, .html or .py file. To use another main file, specify --entrypoint and --kind.");
     }
 
     private static boolean isShinyWithNotes(AppFiles files, List<String> documents) throws IOException {
@@ -83,8 +80,7 @@ record Entrypoint(BundleKind mode, String file, Optional<String> object) {
         if (files.size() == 1) return files.getFirst();
         for (String usual : USUAL_NAMES)
             for (String file : files) if (file.matches("(?i)" + usual + "\\.\\w+")) return file;
-        throw new UnpublishableException("the app could begin with " + files.get(0) + " or with " + files.get(1)
-                + "; say which with --entrypoint");
+        throw new UnpublishableException("The app's main file could be " + files.get(0) + " or " + files.get(1) + ". Choose one with --entrypoint.");
     }
 
     private static String namesOf(BundleKind mode) {

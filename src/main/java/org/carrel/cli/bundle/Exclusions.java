@@ -23,12 +23,12 @@ final class Exclusions {
     /// of names, at any depth
     private static final List<Rule> BY_NAME = List.of(
             rule("\\.git|\\.gitignore|\\.svn|\\.hg", "version control"),
-            rule("\\.Renviron|\\.env|\\.env\\..+|\\.envrc|\\.httr-oauth|\\.netrc", "may hold secrets; use --env"),
-            rule("rsconnect|rsconnect-python|\\.posit|\\.rscignore", "of publishing clients"),
+            rule("\\.Renviron|\\.env|\\.env\\..+|\\.envrc|\\.httr-oauth|\\.netrc", "may contain secrets; use --env instead"),
+            rule("rsconnect|rsconnect-python|\\.posit|\\.rscignore", "publishing client data"),
             rule("renv|packrat", INSTALLED),
-            rule("\\.Rhistory|\\.RData|\\.Ruserdata", "of an R session"),
-            rule("\\.Rproj\\.user|.*\\.Rproj|\\.vscode|\\.idea|\\.DS_Store|.*~|~\\$.*", "of an editor"),
-            rule("__pycache__|\\.ipynb_checkpoints|\\.quarto|app_cache|\\.(pytest|mypy|ruff)_cache", "a cache"));
+            rule("\\.Rhistory|\\.RData|\\.Ruserdata", "R session data"),
+            rule("\\.Rproj\\.user|.*\\.Rproj|\\.vscode|\\.idea|\\.DS_Store|.*~|~\\$.*", "editor data"),
+            rule("__pycache__|\\.ipynb_checkpoints|\\.quarto|app_cache|\\.(pytest|mypy|ruff)_cache", "cache"));
 
     /// of paths from the app's directory
     private final List<Rule> ignored;
@@ -49,7 +49,7 @@ final class Exclusions {
             String path = line.strip().replaceAll("^\\.?/|/$", "");
             String pattern =
                     Arrays.stream(path.split("\\*+", -1)).map(Pattern::quote).collect(Collectors.joining("[^/]*"));
-            if (!path.isEmpty()) all.add(rule(Pattern.quote(prefix) + pattern, "named in " + prefix + IGNORE_FILE));
+            if (!path.isEmpty()) all.add(rule(Pattern.quote(prefix) + pattern, "listed in " + prefix + IGNORE_FILE));
         }
         return new Exclusions(all);
     }
@@ -59,7 +59,7 @@ final class Exclusions {
     Optional<String> against(Path file, String path) {
         String name = path.substring(path.lastIndexOf('/') + 1);
         if (Files.isDirectory(file) && isPythonEnvironment(file)) return Optional.of(INSTALLED);
-        if (isKnitrCache(file, name)) return Optional.of("a cache");
+        if (isKnitrCache(file, name)) return Optional.of("cache");
         return first(BY_NAME, name).or(() -> first(ignored, path));
     }
 

@@ -29,8 +29,7 @@ record Manifest(JsonNode json) {
     static Manifest read(Path file) throws IOException, UnpublishableException {
         Manifest manifest = new Manifest(tree(file));
         if (manifest.mode().isEmpty())
-            throw new UnpublishableException(file + " names no metadata.appmode, so no publishing client wrote it;"
-                    + " give it another name, since a bundle needs this one");
+            throw new UnpublishableException(file + " is not a publishing manifest, because it has no metadata.appmode" + " field. Rename the file; publishing reserves the name manifest.json.");
         return manifest;
     }
 
@@ -96,13 +95,13 @@ record Manifest(JsonNode json) {
     List<String> packages(AppFiles files) throws IOException, UnpublishableException {
         Optional<BundleKind> mode = BundleKind.named(mode());
         List<String> said = new ArrayList<>();
-        if (!json.path("packages").isEmpty()) said.add(json.path("packages").size() + " of R, by " + FILE);
+        if (!json.path("packages").isEmpty()) said.add(json.path("packages").size() + " for R, from " + FILE);
         else if (files.has(R_LOCK) && mode.filter(BundleKind::mayUseR).isPresent())
-            said.add(tree(files.file(R_LOCK)).path("Packages").size() + " of R, by " + R_LOCK);
+            said.add(tree(files.file(R_LOCK)).path("Packages").size() + " for R, from " + R_LOCK);
         String requirements = json.at("/python/package_manager/package_file").asText("");
-        if (files.has(requirements)) said.add(lines(files.file(requirements)) + " of Python, by " + requirements);
+        if (files.has(requirements)) said.add(lines(files.file(requirements)) + " for Python, from " + requirements);
         if (said.isEmpty() && mode.filter(it -> it != BundleKind.STATIC).isPresent())
-            said.add("those that the machine has, since there is no "
+            said.add("those installed on the server, because the app has no "
                     + (mode.get().needsPython() ? REQUIREMENTS : R_LOCK));
         return said;
     }
@@ -121,7 +120,7 @@ record Manifest(JsonNode json) {
             String where = malformed.getLocation() == null
                     ? ""
                     : ":" + malformed.getLocation().getLineNr();
-            throw new UnpublishableException(file + where + " is no well-formed JSON; write it again, or remove it");
+            throw new UnpublishableException(file + where + " is not valid JSON. Regenerate or remove the file.");
         }
     }
 }

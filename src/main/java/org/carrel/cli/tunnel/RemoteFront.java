@@ -57,7 +57,7 @@ public record RemoteFront(
                             + key + "\r\n");
             if (answered.status != 101) throw answered.refused(this);
             if (!answered.header("sec-websocket-accept").equals(Optional.of(WebSocketKey.accepted(key))))
-                throw new IOException("what answers at " + gateway.text() + " speaks no WebSocket");
+                throw new IOException("the server at " + gateway.text() + " sent an invalid WebSocket handshake");
             return new WebSocketStream(socket, answered.rest);
         } catch (IOException | RuntimeException broken) {
             socket.close();
@@ -101,12 +101,12 @@ public record RemoteFront(
         Answered answered = Answered.read(socket.getInputStream());
         if (answered.status / 100 != 2)
             throw new TunnelRefusedException(
-                    502, "the proxy " + through + " doesn't lead to " + target + ": it answered " + answered.status);
+                    502, "the proxy " + through + " refused to connect to " + target + " with HTTP status " + answered.status);
     }
 
     private Answered ask(Socket socket, String more) throws IOException {
         String secret = token.read();
-        if (!secret.matches("[!-~]{1,4096}")) throw new IOException("the token has characters that no token has");
+        if (!secret.matches("[!-~]{1,4096}")) throw new IOException("the token contains invalid characters");
         socket.getOutputStream()
                 .write(("GET " + path + " HTTP/1.1\r\nHost: " + gateway.authority() + "\r\nAuthorization: Bearer "
                                 + secret + "\r\n" + more + "\r\n")
@@ -119,16 +119,16 @@ public record RemoteFront(
         static Answered read(InputStream in) throws IOException {
             ByteArrayOutputStream head = new ByteArrayOutputStream(512);
             for (int newest = 0; (newest = newest << 8 | next(in, head)) != 0x0d0a0d0a; )
-                if (head.size() > HEAD_MOST) throw new IOException("the head of the answer is too long");
+                if (head.size() > HEAD_MOST) throw new IOException("the server's response headers are too long");
             String text = head.toString(StandardCharsets.ISO_8859_1);
             if (!text.matches("(?s)HTTP/1\\.[01] [1-5][0-9][0-9]\\b.*"))
-                throw new IOException("what answered doesn't speak HTTP");
+                throw new IOException("the server sent an invalid HTTP response");
             return new Answered(Integer.parseInt(text.substring(9, 12)), text, in);
         }
 
         private static int next(InputStream in, ByteArrayOutputStream head) throws IOException {
             int one = in.read();
-            if (one < 0) throw new EOFException("the connection was closed before there was an answer");
+            if (one < 0) throw new EOFException("the server closed the connection without responding");
             head.write(one);
             return one;
         }
@@ -145,7 +145,7 @@ public record RemoteFront(
             Optional<String> elsewhere = header("location");
             if (status / 100 == 3 && elsewhere.isPresent())
                 return new TunnelRefusedException(
-                        400, asked.gateway.text() + " leads on to " + elsewhere.get() + "; name that address");
+                        400, asked.gateway.text() + " redirects to " + elsewhere.get() + ". Use that address instead.");
             int most = Math.min(
                     REASON_MOST, header("content-length").map(Integer::parseInt).orElse(0));
             String reason = new String(rest.readNBytes(most), StandardCharsets.UTF_8);
@@ -154,8 +154,8 @@ public record RemoteFront(
                     .isPresent();
             return new TunnelRefusedException(
                     status,
-                    asked.gateway.text() + " answered "
-                            + (plain ? reason.lines().findFirst().orElse("") : "with " + status));
+                    asked.gateway.text() + " responded with "
+                            + (plain ? reason.lines().findFirst().orElse("") : "HTTP status " + status));
         }
     }
 }

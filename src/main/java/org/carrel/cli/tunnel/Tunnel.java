@@ -38,7 +38,7 @@ public final class Tunnel implements AutoCloseable {
             listener.bind(at, BACKLOG);
         } catch (IOException taken) {
             listener.close();
-            throw new IOException("can't listen on " + at + ": " + taken.getMessage(), taken);
+            throw new IOException("Could not listen on " + at + ": " + taken.getMessage(), taken);
         }
     }
 
@@ -67,7 +67,7 @@ public final class Tunnel implements AutoCloseable {
             program.setTcpNoDelay(true);
             program.setKeepAlive(true);
             if (place) lead(program);
-            else refuse(program, true, "there are " + CONNECTIONS_MOST + " connections already");
+            else refuse(program, true, "the tunnel has reached its limit of " + CONNECTIONS_MOST + " connections");
         } catch (IOException gone) {
             // one of both sides closed in the middle: the other one hears of it by the same
         } finally {
@@ -84,7 +84,7 @@ public final class Tunnel implements AutoCloseable {
             refuse(program, refused.status() != 401 && refused.status() != 403, refused.why());
             return;
         } catch (IOException unreached) {
-            refuse(program, true, "can't reach " + far.gateway().text() + ": " + unreached.getMessage());
+            refuse(program, true, "could not connect to " + far.gateway().text() + ": " + unreached.getMessage());
             return;
         }
         try (opened) {

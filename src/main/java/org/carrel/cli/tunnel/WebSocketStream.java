@@ -50,7 +50,7 @@ public final class WebSocketStream implements Closeable {
     public int read(byte[] into) throws IOException {
         while (left == 0) if (ended || !nextFrame()) return -1;
         int count = in.read(into, 0, (int) Math.min(left, into.length));
-        if (count < 0) throw new EOFException("the connection broke off");
+        if (count < 0) throw new EOFException("the connection was closed unexpectedly");
         left -= count;
         return count;
     }
@@ -59,19 +59,19 @@ public final class WebSocketStream implements Closeable {
     private boolean nextFrame() throws IOException {
         int first = one();
         int second = one();
-        if ((second & 0x80) != 0) throw new IOException("a masked frame from a server");
+        if ((second & 0x80) != 0) throw new IOException("the server sent a masked WebSocket frame, which is not allowed");
         long length = second & 0x7f;
         if (length > CONTROL_MOST) {
             int bytes = length == 126 ? 2 : 8;
             length = 0;
             for (int i = 0; i < bytes; i++) length = length << 8 | one();
         }
-        if (length < 0) throw new IOException("a frame without end");
+        if (length < 0) throw new IOException("the server sent a WebSocket frame with an invalid length");
         if ((first & 0x08) == 0) {
             left = length;
             return true;
         }
-        if (length > CONTROL_MOST) throw new IOException("a control frame that is too long");
+        if (length > CONTROL_MOST) throw new IOException("the server sent a WebSocket control frame that is too long");
         byte[] content = in.readNBytes((int) length);
         if (first == PING) control(PONG, content);
         ended = first == CLOSE;
@@ -80,7 +80,7 @@ public final class WebSocketStream implements Closeable {
 
     private int one() throws IOException {
         int next = in.read();
-        if (next < 0) throw new EOFException("the connection broke off");
+        if (next < 0) throw new EOFException("the connection was closed unexpectedly");
         return next;
     }
 
