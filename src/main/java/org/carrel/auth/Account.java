@@ -22,7 +22,7 @@ public record Account(UserId user, Set<String> groups, String stamp) {
 
     public Account {
         groups = Set.copyOf(groups);
-        require(!isReserved(user), user + " is a reserved system name and can't be used to sign in");
+        require(!isReserved(user), user + " is a reserved system name and cannot be used to sign in");
         require(groups.size() <= 64, "a user can be in at most 64 groups");
         require(stamp.matches("[!-{}~]{1,32}"), "invalid account stamp: " + stamp);
     }

@@ -106,7 +106,7 @@ final class AppReader {
     private static final List<String> FRONT_KEYS =
             List.of("allow", "connections", "per-client", "waiting", "wait", "stall", "grace", "tls-port", "client-ca");
     private static final Optional<Duration> VISITORS_IDLE = Optional.of(Duration.ofMinutes(15));
-    private static final String PERSONAL = "can't be used with {user} in a volume, because the session starts before its user is known";
+    private static final String PERSONAL = "cannot be used with {user} in a volume, because the session starts before its user is known";
     private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,127}");
     private static final Pattern SECRET = Pattern.compile("(?i).*(SECRET|PASSWORD|PASSWD|TOKEN|API_?KEY).*");
     private static final Pattern GROUP = Pattern.compile("[A-Za-z0-9_.@-]{1,64}");
@@ -160,21 +160,21 @@ final class AppReader {
         Optional<Container> container = containers.read(section);
         for (String key : List.of("rserver", "install"))
             if (contained && section.has(key))
-                section.error(key, "can't be used for a container app; the image must include everything that the app needs");
+                section.error(key, "cannot be used for a container app; the image must include everything that the app needs");
         if (contained && section.has("prepare"))
             section.error(
                     "prepare",
-                    "can't be used for a container app, because the command would run outside" + " the container; build an image that includes what the app needs");
+                    "cannot be used for a container app, because the command would run outside" + " the container; build an image that includes what the app needs");
         if (contained && launching.start() == StartMode.FORK)
-            section.error("start", "can't be fork for a container app; set it to ordinary, or remove the image");
+            section.error("start", "cannot be fork for a container app; set it to ordinary, or remove the image");
         Choices choices =
                 new ChoicesReader(demand, contained ? Optional.of(containers) : Optional.empty()).read(section);
         boolean isOnesOwn = launching.start() == StartMode.ORDINARY && launching.seats() == 1;
         if (section.has("choices") && (service.isPresent() || attachment.isPresent()))
-            section.error("choices", "can't be used for a service or with rserver, because" + " users do not start their own process for such apps");
+            section.error("choices", "cannot be used for a service or with rserver, because" + " users do not start their own process for such apps");
         for (String key : List.of("choices", "gpus"))
             if (section.has(key) && !isOnesOwn)
-                section.error(key, "can't be used with forked or shared sessions (start, seats)");
+                section.error(key, "cannot be used with forked or shared sessions (start, seats)");
         boolean personal =
                 container.stream().flatMap(box -> box.volumes().stream()).anyMatch(Volume::isPersonal);
         if (personal && launching.warm().isPresent()) section.error("warm", PERSONAL);
@@ -219,7 +219,7 @@ final class AppReader {
                 .filter(key -> section.has(key) && !OF_MACHINES.contains(key))
                 .toList();
         for (String key : misfits)
-            section.error(key, "can't be used with pool, because each user of this app gets a whole machine from the pool");
+            section.error(key, "cannot be used with pool, because each user of this app gets a whole machine from the pool");
         List<String> names = pools.stream().map(PoolSettings::name).toList();
         Optional<String> pool = section.string("pool");
         if (pool.isPresent() && !names.isEmpty() && !names.contains(pool.get()))
@@ -256,7 +256,7 @@ final class AppReader {
 
     /// Who takes the last name out of a list doesn't open the app to everybody: that is said by having no list.
     static Audience audience(SectionReader section, Optional<Visitors> visitors) {
-        Set<UserId> users = new HashSet<>(section.list("users", UserId::new).orElse(List.of()));
+        Set<UserId> users = new HashSet<>(section.list("users", AppReader::user).orElse(List.of()));
         Set<String> groups =
                 new HashSet<>(section.list("groups", AppReader::group).orElse(List.of()));
         if (!users.isEmpty() || !groups.isEmpty() || !section.has("users") && !section.has("groups"))
@@ -272,7 +272,7 @@ final class AppReader {
     private static SharingRules sharing(SectionReader section) {
         for (String key : List.of("share", "admins-enter"))
             if (section.has(key) && section.flag("service"))
-                section.error(key, "can't be used for a service, because a service does not belong to a user");
+                section.error(key, "cannot be used for a service, because a service does not belong to a user");
         return new SharingRules(!section.has("share") || section.flag("share"), section.flag("admins-enter"));
     }
 
@@ -281,10 +281,10 @@ final class AppReader {
         Optional<Integer> most = section.value("visitors", AppReader::visitors);
         if (most.orElse(0) == 0) return Optional.empty();
         if (section.flag("service") || section.has("per-node"))
-            section.error("visitors", "can't be used for a service; set anonymous: true to allow access without signing in");
+            section.error("visitors", "cannot be used for a service; set anonymous: true to allow access without signing in");
         kind.filter(it -> kinds.has(it, KindTrait.NEEDS_ACCOUNT))
                 .ifPresent(it ->
-                        section.error("visitors", "can't be used for apps of kind " + it + ", which require users to sign in"));
+                        section.error("visitors", "cannot be used for apps of kind " + it + ", which require users to sign in"));
         kind.filter(it -> kinds.has(it, KindTrait.RUNS_PROGRAMS))
                 .ifPresent(it -> section.warning("visitors", "allows anyone to run code on this node without signing in"));
         if (section.has("users") || section.has("groups"))
@@ -299,7 +299,7 @@ final class AppReader {
         if (sites.size() > Embedding.SITES_MOST)
             section.error("embed", "can have at most " + Embedding.SITES_MOST + " sites");
         if (!sites.isEmpty() && (section.flag("service") || section.has("per-node")))
-            section.error("embed", "can't be used for a service; a service controls embedding with its own HTTP headers");
+            section.error("embed", "cannot be used for a service; a service controls embedding with its own HTTP headers");
         kind.filter(it -> !sites.isEmpty() && kinds.has(it, KindTrait.NEEDS_ACCOUNT))
                 .ifPresent(
                         it -> section.error("embed", "is not supported for apps of kind " + it + "; link to the app instead"));
@@ -326,10 +326,10 @@ final class AppReader {
         if (kind.filter(known -> !kinds.has(known, KindTrait.FORKS)).isPresent())
             section.error(
                     "start", "can be " + start.word() + " only for apps of kind " + kinds.namesWith(KindTrait.FORKS));
-        else if (service) section.error("start", "can't be used for a service, because service replicas are not started on demand");
+        else if (service) section.error("start", "cannot be used for a service, because service replicas are not started on demand");
         else if (section.has("files") && section.flag("files"))
             section.error(
-                    "start", "can't be " + start.word() + " with files: true, because forked sessions can't use a user's home directory");
+                    "start", "cannot be " + start.word() + " with files: true, because forked sessions cannot use a user's home directory");
         return start;
     }
 
@@ -351,15 +351,15 @@ final class AppReader {
         if (anonymous && (section.has("users") || section.has("groups")))
             section.warning("anonymous", "allows anyone to use the service, so users and groups have no effect");
         if (trusted && section.has("host"))
-            section.error("trusted", "can't be used with host, because a service with its own" + " host name is already isolated from the portal");
+            section.error("trusted", "cannot be used with host, because a service with its own" + " host name is already isolated from the portal");
         if (service)
             for (String key :
                     section.has("port") ? List.of("idle-warning") : List.of("idle", "idle-warning", "max-life"))
-                if (section.has(key)) section.error(key, "can't be used for a service, because services have no idle timeout or maximum lifetime");
+                if (section.has(key)) section.error(key, "cannot be used for a service, because services have no idle timeout or maximum lifetime");
         if (service)
             for (String key : QuotaReader.KEYS)
                 if (section.has(key))
-                    section.error(key, "can't be used for a service; set the number of replicas with carrel launch");
+                    section.error(key, "cannot be used for a service; set the number of replicas with carrel launch");
         if (!service)
             for (String key : List.of("install", "anonymous", "host", "trusted", "port"))
                 if (section.has(key)) section.error(key, "can only be used for a service (service: true)");
@@ -486,6 +486,15 @@ final class AppReader {
         if (text.length() > 400)
             throw new IllegalArgumentException("must have at most 400 characters, not " + text.length());
         return text.strip();
+    }
+
+    static UserId user(String text) {
+        if (!UserId.isWellFormed(text))
+            throw new InvalidValueException(
+                    "must contain user names of 1 to 64 characters (a-z, 0-9 and _ . @ -) that start with a"
+ + " letter or _ and are not reserved",
+                    text);
+        return new UserId(text);
     }
 
     static String group(String text) {

@@ -92,7 +92,7 @@ final class AppsDirectory {
             tree = YamlTree.file(fragment, fragment.toString(), own).orElse(tree);
         if (tree.get("path").isPresent())
             own.error(
-                    new SectionReader(tree, "", own).keyWhere("path"), "path can't be set in this file; the app's path is the directory that contains the file");
+                    new SectionReader(tree, "", own).keyWhere("path"), "path cannot be set in this file; the app's path is the directory that contains the file");
         Given given = new Given(kind(child, tree), Optional.of(child.toString()));
         Optional<App> app = own.hasErrors()
                 ? Optional.empty()

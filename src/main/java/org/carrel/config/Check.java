@@ -111,11 +111,11 @@ public final class Check {
                         .filter(why -> app.source().isEmpty()) // its files aren't here yet
                         .ifPresent(why -> more.warning(
                                 SourcePosition.of(configuration.name()),
-                                "apps." + app.id() + " can't be started on this node: " + why));
+                                "apps." + app.id() + " cannot be started on this node: " + why));
             looks.unlimited()
                     .ifPresent(why -> more.warning(
                             SourcePosition.of(configuration.name()),
-                            "memory limits for sessions can't be enforced on this node: " + why));
+                            "memory limits for sessions cannot be enforced on this node: " + why));
             for (String why : looks.withoutAccounts(usable.settings().accounts()))
                 more.warning(SourcePosition.of(configuration.name()), why);
             usable.settings()
@@ -147,7 +147,7 @@ public final class Check {
         if (!Files.exists(file)) {
             findings.error(
                     sourcePosition,
-                    "the users file does not exist; create an empty file, start Carrel, and add" + " users with carrel user add NAME. To create the file, run: touch " + file);
+                    "the users file does not exist; create an empty file with `install -m 640 /dev/null " + file + "`, start Carrel, and then add users with `carrel user add NAME`");
             return;
         }
         People people = looks.users(file);
@@ -190,8 +190,7 @@ public final class Check {
                 .toList();
         findings.warning(
                 sourcePosition,
-                "apps." + app + " is restricted to " + String.join(", ", named) + ", but nobody in the users file matches; check the spelling, or only administrators"
- + " may be able to start the app");
+                "apps." + app + " is restricted to " + String.join(", ", named) + ", but nobody in the users file matches; unless other users match, only administrators can start the app");
     }
 
     /// Its servers may only be away for a while, so nothing here is an error.
@@ -201,7 +200,7 @@ public final class Check {
             looks.closed(file)
                     .ifPresent(closed -> findings.warning(SourcePosition.of(file.toString()), closed.sentence()));
         for (String fault : looks.faults(provider))
-            findings.warning(where, "users can't sign in with sign-in.providers." + provider.id() + ": " + fault);
+            findings.warning(where, "users cannot sign in with sign-in.providers." + provider.id() + ": " + fault);
     }
 
     /// It is read again and again, so what is wrong now may come right, and nothing waits for it.

@@ -60,7 +60,7 @@ final class ContainerReader {
         if (!Container.isImage(name))
             throw new InvalidValueException("must be an image name such as rocker/shiny:4", name);
         if (allowed.isPresent() && !DockerSettings.allows(allowed.get(), name))
-            throw new IllegalArgumentException("can't be " + name + ": apps in the apps directory can only use images that" + " an administrator lists in node.docker.images"
+            throw new IllegalArgumentException("cannot be " + name + ": apps in the apps directory can only use images that" + " an administrator lists in node.docker.images"
                     + (allowed.get().isEmpty() ? " (currently empty)" : " (currently " + String.join(", ", allowed.get()) + ")"));
         return name;
     }
@@ -76,7 +76,7 @@ final class ContainerReader {
                 .findFirst();
         wrong.ifPresent(name -> section.error(
                 "labels",
-                "contains the invalid label \"" + SettingsTree.shown(name) + "\"; names can't contain spaces or =, values must be a single line, and " + Container.OUR_LABELS + " is reserved for Carrel"));
+                "contains the invalid label \"" + SettingsTree.shown(name) + "\"; names cannot contain spaces or =, values must be a single line, and " + Container.OUR_LABELS + " is reserved for Carrel"));
         return tooMany || wrong.isPresent() ? Optional.empty() : Optional.of(labels);
     }
 

@@ -34,9 +34,9 @@ final class LaunchingReader {
         if (section.has("warm")) fits("warm", "must know their user when they start");
         int seats = section.number("seats", 1, Launching.SEATS_MOST, 1);
         if (seats > 1) {
-            fits("seats", "can't be shared between users");
+            fits("seats", "cannot be shared between users");
             if (command.stream().anyMatch(word -> word.contains(PREFIX)))
-                section.error("seats", "can't be used with {prefix} in the command, because each" + " user of a shared session has a different URL path");
+                section.error("seats", "cannot be used with {prefix} in the command, because each" + " user of a shared session has a different URL path");
         }
         return warm.map(launching::with).orElse(launching).withSeats(seats);
     }
@@ -59,8 +59,8 @@ final class LaunchingReader {
             section.error(
                     key,
                     "can only be used for the app kinds " + kinds.namesWith(KindTrait.STARTS_FOR_ANYBODY) + ", because sessions of other kinds " + why);
-        else if (service) section.error(key, "can't be used for a service, because service replicas are not started on demand");
+        else if (service) section.error(key, "cannot be used for a service, because service replicas are not started on demand");
         else if (section.has("files") && section.flag("files"))
-            section.error(key, "can't be used with files: true, because sessions with a home directory " + why);
+            section.error(key, "cannot be used with files: true, because sessions with a home directory " + why);
     }
 }

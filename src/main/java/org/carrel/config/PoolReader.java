@@ -153,7 +153,7 @@ final class PoolReader {
             if (key.length() > 128 || value.length() > 256 || key.startsWith("aws:") || key.startsWith("carrel:"))
                 section.error(
                         "tags",
-                        "contains the invalid tag \"" + SettingsTree.shown(key) + "\"; names can have up to 128 characters and can't start with" + " aws: or carrel:, and values can have up to 256 characters");
+                        "contains the invalid tag \"" + SettingsTree.shown(key) + "\"; names can have up to 128 characters and cannot start with" + " aws: or carrel:, and values can have up to 256 characters");
         });
         return tags;
     }
@@ -170,9 +170,9 @@ final class PoolReader {
                             throw new IllegalArgumentException("refers to a file that is larger than 16K: " + path);
                         return TextFile.read(path, USER_DATA_MOST);
                     } catch (TextFile.UnfitException unfit) {
-                        throw new IllegalArgumentException("can't be read: " + unfit.getMessage());
+                        throw new IllegalArgumentException("cannot be read: " + unfit.getMessage());
                     } catch (IOException unread) {
-                        throw new IllegalArgumentException("can't be read: " + unread);
+                        throw new IllegalArgumentException("cannot be read: " + unread);
                     }
                 })
                 .orElse(usual);

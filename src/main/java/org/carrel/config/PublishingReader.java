@@ -8,7 +8,6 @@ import java.util.regex.Pattern;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.publish.PublishingRules;
-import org.carrel.domain.user.UserId;
 
 /// Reads the section `publishing`.
 final class PublishingReader {
@@ -19,7 +18,7 @@ final class PublishingReader {
     static PublishingRules read(SectionReader section) {
         PublishingRules usual = PublishingRules.USUAL;
         Audience publishers = new Audience(
-                Set.copyOf(section.list("users", UserId::new).orElse(List.of())),
+                Set.copyOf(section.list("users", AppReader::user).orElse(List.of())),
                 section.list("groups", AppReader::group)
                         .map(Set::copyOf)
                         .orElse(usual.publishers().groups()));

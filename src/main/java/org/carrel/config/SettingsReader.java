@@ -201,7 +201,7 @@ final class SettingsReader {
     }
 
     private Settings.Node node(SectionReader node, Path base) {
-        NodeName name = node.value("name", NodeName::new).orElseGet(() -> new NodeName(machine.hostName()));
+        NodeName name = node.value("name", SettingsReader::nodeName).orElseGet(() -> new NodeName(machine.hostName()));
         SectionReader capacity = node.sectionOrEmpty("capacity");
         long memory = capacity.bytesOf("memory", machine.memoryBytes(), 64L << 20, machine.memoryBytes() / 10 * 9);
         int cpu = capacity.value("cpu", Quantities::millis).orElse(machine.cores() * 1000);
@@ -225,6 +225,15 @@ final class SettingsReader {
         int most = roles.contains(Role.AGENT) ? sessions : 0;
         return new Settings.Node(
                 name, new Capacity(new Resources(cpu, memory, gpus), most, starts), labels, roles, docker);
+    }
+
+    private static NodeName nodeName(String text) {
+        try {
+            return new NodeName(text);
+        } catch (IllegalArgumentException invalid) {
+            throw new InvalidValueException(
+                    "must have 1 to 63 characters (a-z, 0-9 and -) and start and end with a letter or digit", text);
+        }
     }
 
     private static Role role(String text) {
@@ -356,11 +365,11 @@ final class SettingsReader {
         if (demand.cpuMillis() > capacity.total().cpuMillis())
             app.warning(
                     "cpu",
-                    "exceeds this node's total capacity of " + capacity.total().cpuMillis() / 1000.0 + " cores, so the app can't start on this node");
+                    "exceeds this node's total capacity of " + capacity.total().cpuMillis() / 1000.0 + " cores, so the app cannot start on this node");
         if (demand.memoryBytes() > capacity.total().memoryBytes())
             app.warning(
                     "memory",
-                    "exceeds this node's total capacity of " + Quantities.words(capacity.total().memoryBytes() >> 20 << 20) + ", so the app can't start on this node");
+                    "exceeds this node's total capacity of " + Quantities.words(capacity.total().memoryBytes() >> 20 << 20) + ", so the app cannot start on this node");
     }
 
     private Optional<AppId> appId(SectionReader section, String key) {

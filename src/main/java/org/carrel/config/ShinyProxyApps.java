@@ -221,7 +221,7 @@ final class ShinyProxyApps {
             notes.add(
                     network,
                     (wanted.equals("host") ? "the host network" : SettingsTree.shown(wanted))
-                            + " can't be used as an app's network; the app now uses the bridge network");
+                            + " cannot be used as an app's network; the app now uses the bridge network");
         more.put("network", isOne ? wanted : "bridge");
         List<String> volumes = volumes(spec);
         Map<String, String> labels = labels(spec);
@@ -253,7 +253,7 @@ final class ShinyProxyApps {
             else if (!Container.isLabel(name, text) || labels.size() == Container.LABELS_MOST)
                 notes.add(
                         value.where(),
-                        "the label " + SettingsTree.shown(name) + " was not imported: an app can have at most " + Container.LABELS_MOST + " labels, and label names can't contain spaces");
+                        "the label " + SettingsTree.shown(name) + " was not imported: an app can have at most " + Container.LABELS_MOST + " labels, and label names cannot contain spaces");
             else labels.put(name, text);
         });
         return labels;

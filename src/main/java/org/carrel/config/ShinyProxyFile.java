@@ -27,7 +27,7 @@ public final class ShinyProxyFile {
     private static final String BY_NOBODY = "none";
 
     private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "localhost", "::1");
-    private static final String NO_LOOKS = "is not supported: the portal's layout can't be customized";
+    private static final String NO_LOOKS = "is not supported: the portal's layout cannot be customized";
     private static final String OTHER_SIGN_IN =
             "was not imported: set up sign-in with sign-in.providers or the users file";
 
@@ -72,7 +72,7 @@ public final class ShinyProxyFile {
             Map.entry("ecs", "is not supported: Carrel manages its own cluster; add nodes with carrel invite"),
             Map.entry("realm-id", "is not supported: SHINYPROXY_REALM_ID is not set for apps"),
             Map.entry("same-site-cookie", "is not configurable: cookies are not sent to frames on other sites"),
-            Map.entry("api-security", "is not configurable: pages on other sites can't call the API"));
+            Map.entry("api-security", "is not configurable: pages on other sites cannot call the API"));
 
     private static final Map<String, String> DOCKER = Map.of(
             "port-range-start", "",

@@ -66,7 +66,7 @@ final class ShinyServerAdvice {
             Map.entry("disable_websockets", SOCKJS + "; reverse proxies must allow WebSocket connections"),
             Map.entry("disable_protocols", SOCKJS + "; reverse proxies must allow WebSocket connections"),
             Map.entry("google_analytics_id", "is not supported: add the tracking tag to the app's own page"),
-            Map.entry("template_dir", "is not supported: Carrel's pages can't be replaced with templates"),
+            Map.entry("template_dir", "is not supported: Carrel's pages cannot be replaced with templates"),
             Map.entry("bookmark_state_dir", "was not imported: bookmarks saved by Shiny Server are not moved to Carrel"),
             Map.entry("allow_app_override", "is not supported: Carrel does not read" + " .shiny_app.conf; put those settings in the apps section"),
             Map.entry("python", "was not imported: specify the Python interpreter in the app's command"),

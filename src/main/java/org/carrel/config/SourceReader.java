@@ -19,7 +19,7 @@ final class SourceReader {
                 if (section.has(key)) section.error(key, "can only be used when source is set");
             return Optional.empty();
         }
-        if (section.has("path")) section.error("source", "can't be used with path; set only one of the two");
+        if (section.has("path")) section.error("source", "cannot be used with path; set only one of the two");
         if (address.isEmpty()) return Optional.empty();
         if (revision.filter(it -> Source.isRevision(address.get(), it)).isEmpty()) {
             String what = Source.isArchive(address.get())

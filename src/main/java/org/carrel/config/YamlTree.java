@@ -82,7 +82,7 @@ final class YamlTree {
         } catch (TextFile.UnfitException unfit) {
             findings.error(
                     unfit.line() == 0 ? SourcePosition.of(named) : new SourcePosition(named, unfit.line(), 1),
-                    unfit.what());
+                    (unfit.line() == 0 ? "the file " : "this line ") + unfit.what());
         } catch (NoSuchFileException absent) {
             findings.error(SourcePosition.of(named), "no such file");
         } catch (AccessDeniedException closed) {

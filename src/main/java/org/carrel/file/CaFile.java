@@ -21,7 +21,7 @@ public final class CaFile {
     /// @return what this machine trusts, where there are none
     public static SSLContext trusting(Optional<Path> authorities) throws IOException {
         if (authorities.isPresent() && !Files.isReadable(authorities.get()))
-            throw new IOException(authorities.get() + " can't be read");
+            throw new IOException(authorities.get() + " cannot be read");
         try {
             if (authorities.isEmpty()) return SSLContext.getDefault();
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
@@ -43,7 +43,7 @@ public final class CaFile {
                     other);
         } catch (GeneralSecurityException unusable) {
             throw new IOException(
-                    authorities.map(file -> file + " can't be used: ").orElse("") + unusable.getMessage(), unusable);
+                    authorities.map(file -> file + " cannot be used: ").orElse("") + unusable.getMessage(), unusable);
         }
     }
 }

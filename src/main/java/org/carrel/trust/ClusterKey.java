@@ -219,7 +219,7 @@ public final class ClusterKey {
 
     /// @throws IllegalStateException when it can't sign: see `canSign`
     PrivateKey key() {
-        return key.orElseThrow(() -> new IllegalStateException("this node does not have the cluster's private key and can't sign"));
+        return key.orElseThrow(() -> new IllegalStateException("this node does not have the cluster's private key and cannot sign"));
     }
 
     /// for a node that joins; as secret as the files

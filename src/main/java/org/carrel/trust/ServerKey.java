@@ -116,7 +116,7 @@ public record ServerKey(PrivateKey key, List<X509Certificate> chain) {
         } catch (AccessDeniedException denied) {
             throw new UnusableException(file, Reader.refused(file));
         } catch (IOException broken) {
-            throw new UnusableException(file, "can't be read: " + broken.getMessage());
+            throw new UnusableException(file, "cannot be read: " + broken.getMessage());
         }
     }
 }

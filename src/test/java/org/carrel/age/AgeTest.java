@@ -79,20 +79,20 @@ class AgeTest {
     void another_secret_opens_nothing() throws IOException {
         byte[] file = sealed(new byte[9]);
         assertThatThrownBy(() -> opened(file, new Unlock.SecretKey(AgeKey.make())))
-                .hasMessage("this key doesn't open it");
+                .hasMessage("the file was not encrypted for this key");
         byte[] withWords = sealed(new byte[9], Lock.ofPassphrase("one".toCharArray()));
         assertThat(AgeInput.kind(new ByteArrayInputStream(withWords))).isEqualTo(AgeInput.Kind.PASSPHRASE);
         assertThatThrownBy(() -> opened(withWords, new Unlock.Passphrase("two".toCharArray())))
-                .hasMessage("this passphrase doesn't open it");
+                .hasMessage("the passphrase is incorrect");
         assertThat(opened(withWords, new Unlock.Passphrase("one".toCharArray())))
                 .hasSize(9);
     }
 
     @Test
     void a_slip_in_a_key_is_noticed() {
-        assertThatThrownBy(() -> Lock.of(PUBLIC.replace("87tfsn", "87tfsm"))).hasMessageContaining("a letter in it");
+        assertThatThrownBy(() -> Lock.of(PUBLIC.replace("87tfsn", "87tfsm"))).hasMessageContaining("incorrect checksum");
         assertThatThrownBy(() -> Lock.of("ssh-ed25519 AAAA")).hasMessageContaining("a public key such as age1…");
-        assertThatThrownBy(() -> AgeKey.parse("# nothing\n")).hasMessageContaining("there is no key in it");
+        assertThatThrownBy(() -> AgeKey.parse("# nothing\n")).hasMessageContaining("the file contains no key");
     }
 
     private static byte[] sealed(byte[] content) throws IOException {

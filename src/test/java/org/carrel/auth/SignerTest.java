@@ -37,7 +37,7 @@ class SignerTest {
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
-        assertThatThrownBy(() -> Signer.open(file)).hasMessageContaining("can be read by others");
+        assertThatThrownBy(() -> Signer.open(file)).hasMessageContaining("is readable by other users");
     }
 
     @Test

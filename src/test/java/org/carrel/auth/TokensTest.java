@@ -118,6 +118,6 @@ class TokensTest {
     void a_damaged_file_stops_the_start_and_says_what_to_do() throws IOException {
         tokens.make(ADA, Set.of(Scope.USE), DAY);
         Files.writeString(directory.resolve("tokens"), "{\"tokens\":[{\"dig");
-        assertThatThrownBy(this::open).hasMessageContaining("deleting it revokes all tokens");
+        assertThatThrownBy(this::open).hasMessageContaining("deleting the file revokes all tokens");
     }
 }

@@ -53,7 +53,7 @@ class ArchiveTest {
                 return to -> {
                     to.write(parts.get(name));
                     if (breaksAt.equals(Optional.of(name))) throw new IOException("the disk broke");
-                    return name.equals("files.tar") ? List.of("/etc/secret can't be read") : List.of();
+                    return name.equals("files.tar") ? List.of("/etc/secret cannot be read") : List.of();
                 };
             }
         });
@@ -78,7 +78,7 @@ class ArchiveTest {
     void every_part_comes_back_as_it_was() throws Exception {
         List<String> missing = new ArrayList<>();
         byte[] archive = backup(missing);
-        assertThat(missing).containsExactly(NODE + ": /etc/secret can't be read");
+        assertThat(missing).containsExactly(NODE + ": /etc/secret cannot be read");
         Archive.Checked checked = Archive.check(new ByteArrayInputStream(archive));
         assertThat(checked.end().missing()).isEqualTo(missing);
         assertThat(checked.manifest().made()).isEqualTo(NOW);
@@ -98,7 +98,7 @@ class ArchiveTest {
                 .with(new UserId("ada"), new HomeLocations.Entry(NODE, 1));
         List<String> missing = new ArrayList<>();
         backup(missing);
-        assertThat(missing).contains("the files of eve are not in it: they are on n9");
+        assertThat(missing).contains("the home directories of eve were not backed up, because they are on n9");
         assertThat(missing).noneMatch(it -> it.contains("ada"));
     }
 
@@ -107,7 +107,7 @@ class ArchiveTest {
         breaksAt = Optional.of("homes/ada.tar");
         List<String> missing = new ArrayList<>();
         Archive.Checked checked = Archive.check(new ByteArrayInputStream(backup(missing)));
-        assertThat(missing).contains(NODE + "/homes/ada.tar is not in it: the disk broke");
+        assertThat(missing).contains(NODE + "/homes/ada.tar was not backed up: the disk broke");
         assertThat(checked.end().parts())
                 .extracting(Archive.Whole::name)
                 .containsExactly("key.tar", NODE + "/files.tar", NODE + "/homes/ben.tar");

@@ -90,9 +90,9 @@ class BackupCalendarTest {
         assertThat(names()).isEmpty();
         assertThat(calendar.present().getFirst().what()).contains("the disk is full");
         broken = Optional.empty();
-        missing = List.of("nothing of n2 is in it");
+        missing = List.of("node n2 was not backed up");
         assertThat(calendar.look()).isTrue();
-        assertThat(calendar.present().getFirst().what()).contains("nothing of n2");
+        assertThat(calendar.present().getFirst().what()).contains("node n2 was not backed up");
         missing = List.of();
         now = now.plus(Duration.ofDays(1));
         assertThat(calendar.look()).isTrue();

@@ -53,13 +53,13 @@ class ChoicesReaderTest {
                 """).said())
                 .filteredOn(line -> line.contains("error"))
                 .satisfiesExactly(
-                        line -> assertThat(line).contains("apps.a.choices.on can't be chosen by that name"),
-                        line -> assertThat(line).contains("apps.a.choices.empty.options must hold what there is"),
-                        line -> assertThat(line).contains("apps.b.choices.size.options must begin with one"),
-                        line -> assertThat(line).contains("x.memory-limit must be at least memory (2G)"),
-                        line -> assertThat(line).contains("x.image has a meaning for apps that have an image"),
-                        line -> assertThat(line).contains("apps.d.choices has no meaning where no user"),
-                        line -> assertThat(line).contains("apps.e.gpus can't go with start and seats"));
+                        line -> assertThat(line).contains("apps.a.choices.on is not a valid choice name"),
+                        line -> assertThat(line).contains("apps.a.choices.empty.options must list the options"),
+                        line -> assertThat(line).contains("apps.b.choices.size.options must start with an option"),
+                        line -> assertThat(line).contains("x.memory-limit must be at least as large as memory (2G)"),
+                        line -> assertThat(line).contains("x.image can only be used if the app itself has an image"),
+                        line -> assertThat(line).contains("apps.d.choices cannot be used for a service"),
+                        line -> assertThat(line).contains("apps.e.gpus cannot be used with forked or shared sessions"));
     }
 
     @Test

@@ -80,21 +80,18 @@ class ContainerSettingsTest {
                 """))
                 .extracting(line -> line.replaceFirst("carrel.yaml:[0-9:]* error: ", ""))
                 .containsExactly(
-                        "apps.a.image must be the name of an image, such as rocker/shiny:4, not \"x y\"",
-                        "apps.b.container needs an image",
-                        "apps.c.container.network must be a network of the engine, such as bridge or none, and not the"
-                                + " machine's own, not \"host\"",
-                        "apps.d.container.network must be a network of the engine, such as bridge or none, and not the"
-                                + " machine's own, not \"container:y\"",
+                        "apps.a.image must be an image name such as rocker/shiny:4, not \"x y\"",
+                        "apps.b.container requires an image",
+                        "apps.c.container.network must be a container network other than" + " the host network, such as bridge or none, not \"host\"",
+                        "apps.d.container.network must be a container network other than the" + " host network, such as bridge or none, not \"container:y\"",
                         "apps.e.container.volumes must be an absolute path, not data",
-                        "apps.f.container.volumes must be a path without .., not /srv/../root",
-                        "apps.g.container.volumes must be a path of the machine, the one inside, and ro or rw, as"
+                        "apps.f.container.volumes must be a path that does not contain \"..\", not /srv/../root",
+                        "apps.g.container.volumes must be a host path, a container path, and ro or rw, such as"
                                 + " /srv/data:/data:ro, not \"/srv:/srv:rx\"",
-                        "apps.h.start can't be fork for an app in a container: say ordinary, or leave out the image",
-                        "apps.i.container.pull must be missing, always or never, not \"sometimes\"",
+                        "apps.h.start cannot be fork for a container app; set it to ordinary, or remove the image",
+                        "apps.i.container.pull must be \"missing\", \"always\" or \"never\", not \"sometimes\"",
                         "unknown key \"privileged\" in apps.i.container",
-                        "apps.j.container.labels can't hold \"org.carrel.session\": a name has no space and no =, a"
-                                + " value is one line, and org.carrel. is Carrel's own");
+                        "apps.j.container.labels contains the invalid label \"org.carrel.session\"; names cannot" + " contain spaces or =, values must be a single line, and org.carrel. is reserved for Carrel");
     }
 
     @Test
@@ -105,7 +102,7 @@ class ContainerSettingsTest {
                 """.formatted("0".repeat(40))))
                 .singleElement()
                 .asString()
-                .contains("apps.a.prepare would run on the machine and not in the image: make an image that has");
+                .contains("apps.a.prepare cannot be used for a container app, because the command would run outside");
     }
 
     @Test

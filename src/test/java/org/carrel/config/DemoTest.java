@@ -139,7 +139,7 @@ class DemoTest {
         FakeTools tools = new FakeTools(true, false, "apt-get");
         assertThat(tools.ensure(true)).isEqualTo(new Outcome.Installed());
         assertThat(tools.said.getFirst())
-                .startsWith("R is not installed; installing r-base-core and r-cran-shiny with apt-get, so that");
+                .startsWith("R is not installed; installing r-base-core and r-cran-shiny with apt-get for the demo");
         assertThat(tools.ran.getLast()).contains("install", "--no-install-recommends", "r-base-core", "r-cran-shiny");
     }
 
@@ -159,17 +159,17 @@ class DemoTest {
         assertThat(new FakeTools(false, false, "apt-get").ensure(true))
                 .asString()
                 .contains("only root", RInstall.BY_HAND);
-        assertThat(new FakeTools(true, false).ensure(true)).asString().contains("not a Debian");
+        assertThat(new FakeTools(true, false).ensure(true)).asString().contains("only on Debian");
         assertThat(new FakeTools(true, false, "Rscript").ensure(false))
                 .asString()
-                .contains("R has no Shiny");
+                .contains("The R package shiny is not installed");
     }
 
     @Test
     void a_failed_installation_shows_the_last_lines_and_the_demo_goes_on() throws Exception {
         FakeTools tools = new FakeTools(true, false, "apt-get");
         tools.installStatus = 100;
-        assertThat(tools.ensure(true)).asString().contains("failed with status 100", "The demo goes on");
+        assertThat(tools.ensure(true)).asString().contains("failed with exit status 100", "The demo continues");
         assertThat(tools.said).contains("  E: no space left");
     }
 

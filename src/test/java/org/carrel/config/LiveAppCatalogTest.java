@@ -172,7 +172,7 @@ class LiveAppCatalogTest {
         Await.until("all is well", () -> catalogue.lastProblem().isEmpty());
         Await.until(
                 "the last reading is noted", () -> audited.getLast().outcome().equals(Audit.Entry.OK));
-        assertThat(audited.getFirst().outcome()).startsWith("not taken over: ");
+        assertThat(audited.getFirst().outcome()).startsWith("not applied: ");
         assertThat(catalogue.entries().getFirst().app().title()).isEqualTo("After");
     }
 
@@ -213,8 +213,8 @@ class LiveAppCatalogTest {
         written().file(directory.resolve("apps/portal/carrel.yaml"), "{kind: web, service: true, host: r.example.org}");
         assertThat(catalogue.reload().lines())
                 .hasSize(2)
-                .anyMatch(line -> line.contains("www.example.org, which is the host of apps.site already"))
-                .anyMatch(line -> line.contains("r.example.org, which is the portal's own name"));
+                .anyMatch(line -> line.contains("www.example.org, which is already used by apps.site"))
+                .anyMatch(line -> line.contains("r.example.org, which is the portal's host name"));
         assertThat(catalogue.services().at("www.example.org")).contains(new AppId("site"));
         assertThat(catalogue.services().at("r.example.org")).isEmpty();
         written().file("apps: {}");

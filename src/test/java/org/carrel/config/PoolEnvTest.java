@@ -94,11 +94,11 @@ class PoolEnvTest {
         String said = String.join(
                 "\n", pool.imported().notes().stream().map(Object::toString).toList());
         assertThat(said)
-                .contains("0.env:1: MIN_FREE_INSTANCES isn't in force yet")
-                .contains("0.env:10: ARENA_POOL_SERVICE_KEY is a token now")
-                .contains("1.env:7: TIMEOUT_INSTANCE is 5m here")
-                .contains("1.env:8: MORGAN isn't the older service's")
-                .contains("1.env:9: PORT can't be what it stands for");
+                .contains("0.env:1: MIN_FREE_INSTANCES has no effect until")
+                .contains("0.env:10: ARENA_POOL_SERVICE_KEY is replaced by tokens")
+                .contains("1.env:7: TIMEOUT_INSTANCE was raised to 5m")
+                .contains("1.env:8: MORGAN was not imported: it is not a known variable")
+                .contains("1.env:9: PORT was not imported: its value is invalid");
         assertThat(said + pool.imported().settings() + pool.boot()).doesNotContain("secret-key");
     }
 
@@ -107,10 +107,10 @@ class PoolEnvTest {
         PoolEnv.Pool pool = PoolEnv.read(List.of(), Map.of("MAX_INSTANCES", "4", "HOME", "/root"));
         assertThat(pool.imported().settings()).contains("max: 4").doesNotContain("root");
         assertThat(pool.imported().notes().toString())
-                .contains("IMAGE_ID: is missing")
+                .contains("IMAGE_ID: this variable is missing")
                 .doesNotContain("HOME");
         assertThatThrownBy(() -> PoolEnv.read(List.of(), Map.of("HOME", "/root")))
-                .hasMessageContaining("name the .env of the older pool service");
-        assertThatThrownBy(() -> read("MAX_INSTANCES: 4\n")).hasMessageEndingWith("0.env:1: isn't NAME=value");
+                .hasMessageContaining("specify the .env files of the RStudio pool service");
+        assertThatThrownBy(() -> read("MAX_INSTANCES: 4\n")).hasMessageEndingWith("0.env:1: expected NAME=value");
     }
 }

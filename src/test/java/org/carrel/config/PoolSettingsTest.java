@@ -158,19 +158,19 @@ class PoolSettingsTest {
                       Other: {from: tomorrow, users: 3}
                 """).said())
                 .containsExactly(
-                        "carrel.yaml:2:8: error: pools.Lab has a name that can't be a pool's: 1 to 31 of a-z 0-9 -, first a letter",
-                        "carrel.yaml:4:5: error: pools.one.image is missing; it says what the engine is to launch",
-                        "carrel.yaml:4:5: error: pools.one.type is missing; it says what the engine is to launch",
+                        "carrel.yaml:2:8: error: pools.Lab is not a valid pool name; use 1 to 31 characters (a-z, 0-9 and -), starting with a letter",
+                        "carrel.yaml:4:5: error: pools.one.image is missing; a pool requires both image and type to launch machines",
+                        "carrel.yaml:4:5: error: pools.one.type is missing; a pool requires both image and type to launch machines",
                         "carrel.yaml:4:13: error: pools.one.engine must be ec2, not \"azure\"",
-                        "carrel.yaml:5:15: error: pools.one.min-free needs an agent inside the machines, who gives each away once: agent: 8786, and an image with Carrel in /opt/carrel; without one a machine is launched for the user who asks",
+                        "carrel.yaml:5:15: error: pools.one.min-free requires the Carrel agent, which assigns each machine to a single user; set agent: 8786 and use an image with Carrel in /opt/carrel. Without the agent, machines can only be launched on demand",
                         "carrel.yaml:5:15: error: pools.one.min-free must be at most max (1), not 2",
                         "carrel.yaml:7:11: error: pools.one.idle must be at least 5m, or never",
-                        "carrel.yaml:8:19: error: pools.one.cost.month needs cost.hour, what one machine costs an hour: without it nothing is counted",
+                        "carrel.yaml:8:19: error: pools.one.cost.month requires cost.hour, the hourly price of one machine, to calculate the monthly cost",
                         "carrel.yaml:9:5: error: unknown key \"colour\" in pools.one",
-                        "carrel.yaml:14:16: error: pools.two.user-data can't be read: no such file: missing.sh",
-                        "carrel.yaml:15:11: error: pools.two.tags holds \"aws:x\": names have up to 128 characters and don't begin with aws: or carrel:, values up to 256",
+                        "carrel.yaml:14:16: error: pools.two.user-data refers to a file that does not exist: missing.sh",
+                        "carrel.yaml:15:11: error: pools.two.tags contains the invalid tag \"aws:x\"; names can have up to 128 characters and cannot start with aws: or carrel:, and values can have up to 256 characters",
                         "carrel.yaml:17:46: error: pools.two.calendar.Class.until must be later than from",
-                        "carrel.yaml:18:14: error: pools.two.calendar.Other.until is missing; an entry says from when until when how many users come",
-                        "carrel.yaml:18:21: error: pools.two.calendar.Other.from must be a time of this machine's clock such as 2026-10-05T09:00, not \"tomorrow\"");
+                        "carrel.yaml:18:14: error: pools.two.calendar.Other.until is missing; each calendar entry requires from, until and users",
+                        "carrel.yaml:18:21: error: pools.two.calendar.Other.from must be a local date and time such as 2026-10-05T09:00, not \"tomorrow\"");
     }
 }

@@ -40,7 +40,7 @@ class QuantitiesTest {
     @ParameterizedTest
     @ValueSource(strings = {"0%", "101%", "0.5%"})
     void a_share_is_1_to_100_percent(String text) {
-        assertThatThrownBy(() -> Quantities.bytesOf(text, 1000)).hasMessageStartingWith("must be a share");
+        assertThatThrownBy(() -> Quantities.bytesOf(text, 1000)).hasMessageStartingWith("must be a percentage");
     }
 
     @ParameterizedTest

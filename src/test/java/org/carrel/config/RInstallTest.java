@@ -43,7 +43,7 @@ class RInstallTest {
         Files.writeString(bin.resolve("failing-updates"), "once\ntwice\nthrice\n");
         assertThat(ensure())
                 .contains("E: Unable to locate package r-base-core")
-                .contains("installing it failed with status 100", RInstall.BY_HAND);
+                .contains("apt-get install failed with exit status 100", RInstall.BY_HAND);
     }
 
     /// @return what was said, and the outcome as the last line

@@ -46,20 +46,20 @@ class SettingsProblemsTest {
                 """))
                 .containsExactly(
                         "carrel.yaml:1:1: error: unknown key \"lisen\"; did you mean \"listen\"?",
-                        "carrel.yaml:2:24: error: hosts must be a host name such as r.lab.example, without scheme and port, not \"http://x\"",
+                        "carrel.yaml:2:24: error: hosts must be a host name without a scheme or port, such as r.lab.example, not \"http://x\"",
                         "carrel.yaml:4:22: error: node.capacity.memory must be a size such as 512M or 2G, not \"lots\"",
                         "carrel.yaml:4:38: error: node.capacity.sessions must be a whole number from 0 to 10000, not \"-1\"",
-                        "carrel.yaml:5:8: error: drain must be a duration such as 90s, 30m, 1h or 2d, not \"30\"; the unit is missing: 30s, 30m or 30h?",
+                        "carrel.yaml:5:8: error: drain must be a duration such as 90s, 30m, 1h or 2d, not \"30\"; add a unit, such as 30s, 30m or 30h",
                         "carrel.yaml:6:6: error: log must be plain or json, not \"jsno\"; did you mean \"json\"?",
-                        "carrel.yaml:8:3: error: the name of an app must be 1 to 40 of a-z 0-9 _ -, first a letter or digit, not \"Faithful\"",
+                        "carrel.yaml:8:3: error: \"Faithful\" is not a valid app name; use 1 to 40 characters (a-z, 0-9, _ and -), starting with a letter or digit",
                         "carrel.yaml:10:11: error: apps.faithful.kind must be one of jupyter, rserve, rstudio, shiny, web, not \"shinny\"; did you mean \"shiny\"?",
                         "carrel.yaml:11:5: error: unknown key \"idel\" in apps.faithful; did you mean \"idle\"?",
                         "carrel.yaml:12:13: error: apps.faithful.memory must be at least 16M, not \"1K\"",
                         "carrel.yaml:14:19: error: apps.faithful.idle-warning must be shorter than idle (5m), not \"10m\"",
                         "carrel.yaml:15:20: error: apps.faithful.start-timeout must be from 1s to 1h, not \"2h\"",
                         "carrel.yaml:16:20: error: apps.faithful.resume-window must be from 5s to 1h, or never, not \"1s\"",
-                        "carrel.yaml:18:5: error: apps.tool.kind is missing; it is one of jupyter, rserve, rstudio, shiny, web",
-                        "carrel.yaml:18:14: error: apps.tool.command must be a list: [python3, -m, http.server]; no shell reads it",
+                        "carrel.yaml:18:5: error: apps.tool.kind is missing; set it to one of jupyter, rserve, rstudio, shiny, web",
+                        "carrel.yaml:18:14: error: apps.tool.command must be a list such as [python3, -m, http.server], because the command is not run by a shell",
                         "carrel.yaml:19:16: error: upgrade-drain must be from 0s to 1d, not \"2d\"");
     }
 
@@ -67,7 +67,7 @@ class SettingsProblemsTest {
     void nobody_believes_everybody_who_somebody_is() {
         assertThat(said("sign-in: {providers: {lab: {kind: header, from: 0.0.0.0/0}}}"))
                 .containsExactly(
-                        "carrel.yaml:1:49: error: sign-in.providers.lab.from must be the addresses of your proxies alone, since whoever is there can be anybody, not \"0.0.0.0/0\"");
+                        "carrel.yaml:1:49: error: sign-in.providers.lab.from must list only your proxies, because a client at a listed address can sign in as any user; use a narrow range, not \"0.0.0.0/0\"");
     }
 
     @Test
@@ -81,11 +81,11 @@ class SettingsProblemsTest {
                 .containsExactly(
                         "carrel.yaml:1:16: error: portal.name must have 1 to 40 characters, not 0",
                         "carrel.yaml:1:26: error: portal.logo must be a file that ends in .svg, .png, .jpg or .webp, not \"logo.gif\"",
-                        "carrel.yaml:1:43: error: portal.color is too pale to be read on a light page, with a contrast below 4.5:1: \"#ffcc00\"; the nearest that can be read is \"#7f6600\"",
+                        "carrel.yaml:1:43: error: portal.color is too light to read on a light background (\"#ffcc00\" has a contrast ratio below 4.5:1); the closest readable color is \"#7f6600\"",
                         "carrel.yaml:1:70: error: portal.languages must be one of en, fr, not \"de\"",
-                        "carrel.yaml:3:15: error: notices.one.text must have 1 to 400 characters for each of its languages, which are en or fr; this doesn't hold for \"de\"",
+                        "carrel.yaml:3:15: error: notices.one.text has an invalid entry for \"de\"; the language must be en or fr, and the text must have 1 to 400 characters",
                         "carrel.yaml:3:36: error: notices.one.kind must be info or warning, not \"loud\"",
-                        "carrel.yaml:4:8: error: notices.two.text is missing: what users are to read",
+                        "carrel.yaml:4:8: error: notices.two.text is missing; set it to the message that users should see",
                         "carrel.yaml:4:40: error: notices.two.until must be later than from");
     }
 
@@ -111,12 +111,12 @@ class SettingsProblemsTest {
                 .containsExactly(
                         "carrel.yaml:2:28: error: apps.a.per-user must be a whole number from 1 to 100000, or unlimited, not \"0\"",
                         "carrel.yaml:2:41: error: apps.a.sessions must be a whole number from 1 to 100000, or unlimited, not \"many\"",
-                        "carrel.yaml:2:55: error: apps.a.weekly must be a duration such as 90s, 30m, 1h or 2d, not \"20\"; the unit is missing: 20s, 20m or 20h?",
-                        "carrel.yaml:3:41: error: apps.b.weekly has no meaning for a service, of which carrel launch says how many run",
+                        "carrel.yaml:2:55: error: apps.a.weekly must be a duration such as 90s, 30m, 1h or 2d, not \"20\"; add a unit, such as 20s, 20m or 20h",
+                        "carrel.yaml:3:41: error: apps.b.weekly cannot be used for a service; set the number of replicas with carrel launch",
                         "carrel.yaml:5:20: error: groups.students.idle must be from 1m to 366d, or never, not \"10s\"",
                         "carrel.yaml:5:25: error: unknown key \"per-usr\" in groups.students; did you mean \"per-user\"?",
                         "carrel.yaml:5:47: error: groups.students.max-life must be a duration such as 90s, 30m, 1h or 2d, not \"unlimited\"",
-                        "carrel.yaml:6:16: error: groups.the staff must be the name of a group ([A-Za-z0-9_.@-]{1,64}), not \"the staff\"",
+                        "carrel.yaml:6:16: error: groups.the staff must be a valid group name ([A-Za-z0-9_.@-]{1,64}), not \"the staff\"",
                         "carrel.yaml:6:25: error: groups.the staff.weekly must be from 1m to 60d, or unlimited, not \"900d\"");
     }
 
@@ -137,20 +137,20 @@ class SettingsProblemsTest {
                 groups: {students: }
                 """))
                 .containsExactly(
-                        "carrel.yaml:2:10: warning: node.roles is empty, so this node has both; for one that serves nobody say agent",
-                        "carrel.yaml:4:29: warning: apps.list.groups is empty, so the app is for administrators only; for everybody who signs in leave the line out",
-                        "carrel.yaml:5:28: warning: apps.both.users is empty, so the app is for administrators only; for everybody who signs in leave the line out",
-                        "carrel.yaml:5:39: warning: apps.both.groups is empty, so the app is for administrators only; for everybody who signs in leave the line out",
-                        "carrel.yaml:8:12: warning: apps.commented.groups is empty, so the app is for administrators only; for everybody who signs in leave the line out",
-                        "carrel.yaml:11:47: warning: apps.page.anonymous lets everybody use it, whatever users and groups say",
-                        "carrel.yaml:12:19: warning: groups.students is empty, so nothing is limited for its members");
+                        "carrel.yaml:2:10: warning: node.roles is empty, so this node has both roles, agent and gateway; for a node that only runs sessions, set it to agent",
+                        "carrel.yaml:4:29: warning: apps.list.groups is empty, so only administrators can use the app; remove this setting to allow all signed-in users",
+                        "carrel.yaml:5:28: warning: apps.both.users is empty, so only administrators can use the app; remove this setting to allow all signed-in users",
+                        "carrel.yaml:5:39: warning: apps.both.groups is empty, so only administrators can use the app; remove this setting to allow all signed-in users",
+                        "carrel.yaml:8:12: warning: apps.commented.groups is empty, so only administrators can use the app; remove this setting to allow all signed-in users",
+                        "carrel.yaml:11:47: warning: apps.page.anonymous allows anyone to use the service, so users and groups have no effect",
+                        "carrel.yaml:12:19: warning: groups.students is empty, so it sets no limits for the group's members");
     }
 
     @Test
     void a_limit_of_memory_is_no_less_than_what_is_kept_free() {
         assertThat(said("apps: {a: {kind: web, memory-limit: 512M}, b: {kind: web, memory-limit: no}}"))
                 .containsExactly(
-                        "carrel.yaml:1:37: error: apps.a.memory-limit must be at least memory (1G), which is kept free for each session",
+                        "carrel.yaml:1:37: error: apps.a.memory-limit must be at least as large as memory (1G), the amount reserved for each session",
                         "carrel.yaml:1:73: error: apps.b.memory-limit must be a size such as 512M or 2G, not \"no\"");
     }
 
@@ -158,7 +158,7 @@ class SettingsProblemsTest {
     void a_limit_of_cores_is_no_less_than_what_is_kept_free() {
         assertThat(said("apps: {a: {kind: web, cpu: 2, cpu-limit: 1}, b: {kind: web, cpu-limit: 0}}"))
                 .containsExactly(
-                        "carrel.yaml:1:42: error: apps.a.cpu-limit must be at least cpu, which is kept free for each session",
+                        "carrel.yaml:1:42: error: apps.a.cpu-limit must be at least as large as cpu, the number of cores reserved for each session",
                         "carrel.yaml:1:72: error: apps.b.cpu-limit must be at least 0.01 cores, not \"0\"");
     }
 
@@ -166,8 +166,8 @@ class SettingsProblemsTest {
     void an_app_that_is_too_large_for_the_node_is_named() {
         assertThat(said("apps: {a: {kind: web, cpu: 8}, b: {kind: web, memory: 9G}, c: {kind: web, cpu: 4}}"))
                 .containsExactly(
-                        "carrel.yaml:1:28: warning: apps.a.cpu is more than the 4.0 cores this node gives to all sessions together: none starts here",
-                        "carrel.yaml:1:55: warning: apps.b.memory is more than the 7372M this node gives to all sessions together: none starts here");
+                        "carrel.yaml:1:28: warning: apps.a.cpu exceeds this node's total capacity of 4.0 cores, so the app cannot start on this node",
+                        "carrel.yaml:1:55: warning: apps.b.memory exceeds this node's total capacity of 7372M, so the app cannot start on this node");
     }
 
     @Test
@@ -179,9 +179,9 @@ class SettingsProblemsTest {
                   b: {pool: rstudi, titel: B}
                 """))
                 .containsExactly(
-                        "carrel.yaml:3:28: error: apps.a.kind has no meaning beside pool, which says what each user gets: a machine of that pool",
-                        "carrel.yaml:3:42: error: apps.a.image has no meaning beside pool, which says what each user gets: a machine of that pool",
-                        "carrel.yaml:4:13: warning: apps.b.pool names \"rstudi\", which is none of this file's pools; did you mean \"rstudio\"?; another node must have it",
+                        "carrel.yaml:3:28: error: apps.a.kind cannot be used with pool, because each user of this app gets a whole machine from the pool",
+                        "carrel.yaml:3:42: error: apps.a.image cannot be used with pool, because each user of this app gets a whole machine from the pool",
+                        "carrel.yaml:4:13: warning: apps.b.pool refers to the pool \"rstudi\", which must be defined on another node because it is not in this file",
                         "carrel.yaml:4:21: error: unknown key \"titel\" in apps.b; did you mean \"title\"?");
     }
 
@@ -189,26 +189,26 @@ class SettingsProblemsTest {
     void a_webhook_is_an_address() {
         assertThat(said("notify: {webhook: chat.lab.example}"))
                 .containsExactly(
-                        "carrel.yaml:1:19: error: notify.webhook must be an address such as https://chat.lab.example/hooks/abc, not \"chat.lab.example\"");
+                        "carrel.yaml:1:19: error: notify.webhook must be a URL such as https://chat.lab.example/hooks/abc, not \"chat.lab.example\"");
     }
 
     @Test
     void mail_needs_a_server_and_tls_for_its_password() {
         assertThat(said("notify: {mail: [ada]}"))
                 .containsExactly(
-                        "carrel.yaml:1:17: error: notify.mail must be an address such as ada@lab.example, not \"ada\"");
+                        "carrel.yaml:1:17: error: notify.mail must be an email address such as ada@lab.example, not \"ada\"");
         assertThat(said("notify: {mail: ada@lab.example}"))
                 .containsExactly(
-                        "carrel.yaml:1:16: error: notify.mail needs a server that sends it: mail: {server: smtp://mail.lab.example, from: carrel@lab.example}");
+                        "carrel.yaml:1:16: error: notify.mail requires a mail server; add mail: {server: smtp://mail.lab.example, from: carrel@lab.example}");
         assertThat(said("mail: {server: mail.lab.example, user: carrel}"))
                 .containsExactly(
                         "carrel.yaml:1:7: error: mail.from is missing",
                         "carrel.yaml:1:7: error: mail.password-file is missing",
-                        "carrel.yaml:1:16: error: mail.server must be an address such as smtp://mail.lab.example:587, not \"mail.lab.example\"");
+                        "carrel.yaml:1:16: error: mail.server must be a URL such as smtp://mail.lab.example:587, not \"mail.lab.example\"");
         assertThat(
                         said(
                                 "mail: {server: 'smtp://mail', from: c@lab.example, user: c, password-file: /dev/null, require-tls: false}"))
-                .containsExactly("carrel.yaml:1:100: error: mail.require-tls must be true where a password is sent");
+                .containsExactly("carrel.yaml:1:100: error: mail.require-tls must be true when a password is sent to the mail server");
     }
 
     @Test
@@ -218,22 +218,22 @@ class SettingsProblemsTest {
                 """))
                 .containsExactly(
                         "carrel.yaml:1:16: error: ledger.keep must be from 32d to 3660d, not \"7d\"",
-                        "carrel.yaml:1:30: error: ledger.database must not hold a password: name a file with it in ledger.password-file",
+                        "carrel.yaml:1:30: error: ledger.database must not contain a password; put the password in a file and set ledger.password-file",
                         "carrel.yaml:1:99: error: ledger.prices.core-hour must be an amount of money such as 0.04, not \"cheap\"");
         assertThat(said("ledger: {database: mysql://db/x, password-file: nowhere}"))
                 .containsExactly(
-                        "carrel.yaml:1:20: error: ledger.database must be the address of a PostgreSQL database such as jdbc:postgresql://db.lab.example/carrel, not \"mysql://db/x\"",
-                        "carrel.yaml:1:49: error: ledger.password-file is not there: nowhere");
+                        "carrel.yaml:1:20: error: ledger.database must be a PostgreSQL URL such as jdbc:postgresql://db.lab.example/carrel, not \"mysql://db/x\"",
+                        "carrel.yaml:1:49: error: ledger.password-file refers to a file that does not exist: nowhere");
         assertThat(said("ledger: {user: carrel}"))
-                .containsExactly("carrel.yaml:1:16: error: ledger.user has no meaning without ledger.database");
+                .containsExactly("carrel.yaml:1:16: error: ledger.user can only be used when ledger.database is set");
     }
 
     @Test
     void backups_need_a_place_and_a_key_that_others_open() {
         assertThat(said("backup: {recipient: age1abc, at: noon, keep: 0}"))
                 .containsExactly(
-                        "carrel.yaml:1:9: error: backup.to is missing; backups need a directory and the public key they are encrypted for",
-                        "carrel.yaml:1:21: error: backup.recipient must be a public key as age-keygen prints it, age1…, not \"age1abc\"",
+                        "carrel.yaml:1:9: error: backup.to is missing; backups require a target directory (to) and a public key for encryption (recipient)",
+                        "carrel.yaml:1:21: error: backup.recipient must be a public key from age-keygen (age1…), not \"age1abc\"",
                         "carrel.yaml:1:34: error: backup.at must be a time such as \"03:00\", not \"noon\"",
                         "carrel.yaml:1:46: error: backup.keep must be a whole number from 1 to 1000, not \"0\"");
     }
@@ -253,14 +253,14 @@ class SettingsProblemsTest {
                   g: {kind: web, service: true, host: notcontent.example}
                 """))
                 .containsExactly(
-                        "carrel.yaml:4:57: error: apps.a.host holds www.example.org twice",
-                        "carrel.yaml:5:39: error: apps.b.host must not be www.example.org, which is the host of apps.a already",
-                        "carrel.yaml:6:39: error: apps.c.host must not be r.example.org, which is the portal's own name: a service there would speak for the portal; give it a name of its own",
-                        "carrel.yaml:7:40: error: apps.d.host must not be x.content.example: the names below content.example belong to sessions (sessions.domain); give it a name outside",
-                        "carrel.yaml:7:59: error: apps.d.host must not be content.example: the names below content.example belong to sessions (sessions.domain); give it a name outside",
-                        "carrel.yaml:8:40: error: apps.e.host must not be localhost, which is the portal's own name: a service there would speak for the portal; give it a name of its own",
-                        "carrel.yaml:8:51: error: apps.e.host must be a host name, not the address 192.168.1.7: by its addresses the portal is reached",
-                        "carrel.yaml:9:39: error: apps.f.host must be a host name such as r.lab.example, without scheme and port, not \"*.example.net\"");
+                        "carrel.yaml:4:57: error: apps.a.host contains www.example.org twice",
+                        "carrel.yaml:5:39: error: apps.b.host cannot be www.example.org, which is already used by apps.",
+                        "carrel.yaml:6:39: error: apps.c.host cannot be r.example.org, which is the portal's host name, because the service could then impersonate the portal; choose a different host name",
+                        "carrel.yaml:7:40: error: apps.d.host cannot be x.content.example, because host names under content.example are reserved for sessions (sessions.domain); choose a name outside that domain",
+                        "carrel.yaml:7:59: error: apps.d.host cannot be content.example, because host names under content.example are reserved for sessions (sessions.domain); choose a name outside that domain",
+                        "carrel.yaml:8:40: error: apps.e.host cannot be localhost, which is the portal's host name, because the service could then impersonate the portal; choose a different host name",
+                        "carrel.yaml:8:51: error: apps.e.host must be a host name, not the IP address 192.168.1.7; requests to an IP address go to the portal",
+                        "carrel.yaml:9:39: error: apps.f.host must be a host name without a scheme or port, such as r.lab.example, not \"*.example.net\"");
     }
 
     @Test
@@ -276,7 +276,7 @@ class SettingsProblemsTest {
                         .variable("CARREL_APPS_A_B_MEMORY", "200M")
                         .said())
                 .containsExactly(
-                        "CARREL_APPS_A_B_MEMORY: error: could mean apps.a-b.memory or apps.a_b.memory; say it in the file, or by --apps.a-b.memory");
+                        "CARREL_APPS_A_B_MEMORY: error: this variable could mean apps.a-b.memory or apps.a_b.memory; set the value in the settings file, or with --apps.a-b.memory");
     }
 
     @Test
@@ -294,20 +294,20 @@ class SettingsProblemsTest {
                   web: {door: on, doors: ["https://n3", "wss://a@n4", "wss://"]}
                 """))
                 .containsExactly(
-                        "carrel.yaml:2:9: error: cluster.name must be 1 to 40 of a-z 0-9 -, not \"My Lab\"",
-                        "carrel.yaml:3:8: error: cluster.key is no directory: nowhere; carrel init makes one, or copy another node's",
+                        "carrel.yaml:2:9: error: cluster.name must have 1 to 40 characters (a-z, 0-9 and -), not \"My Lab\"",
+                        "carrel.yaml:3:8: error: cluster.key refers to a directory that does not exist: nowhere; create the cluster key with carrel init, or copy it from another node",
                         "carrel.yaml:4:3: error: unknown key \"adress\" in cluster; did you mean \"address\"?",
-                        "carrel.yaml:5:12: error: cluster.address must be an address of this machine that other nodes reach, such as 192.168.1.7, not \"0.0.0.0\"",
+                        "carrel.yaml:5:12: error: cluster.address must be an IP address of this machine that other nodes can reach, such as 192.168.1.7, not \"0.0.0.0\"",
                         "carrel.yaml:6:9: error: cluster.port must be a whole number from 1 to 65535, not \"0\"",
-                        "carrel.yaml:7:11: error: cluster.peers must be a host, or a host and the port of its door such as 192.168.1.7:7443, not \"n2:x\"",
-                        "carrel.yaml:7:17: error: cluster.peers must be a host, or a host and the port of its door such as 192.168.1.7:7443, not \"http://n3\"",
-                        "carrel.yaml:7:30: error: cluster.peers must be a host, or a host and the port of its door such as 192.168.1.7:7443, not \"10.0.0.1:70000\"",
+                        "carrel.yaml:7:11: error: cluster.peers must be a host with an optional peer port, such as 192.168.1.7:7443, not \"n2:x\"",
+                        "carrel.yaml:7:17: error: cluster.peers must be a host with an optional peer port, such as 192.168.1.7:7443, not \"http://n3\"",
+                        "carrel.yaml:7:30: error: cluster.peers must be a host with an optional peer port, such as 192.168.1.7:7443, not \"10.0.0.1:70000\"",
                         "carrel.yaml:8:9: error: cluster.mdns must be auto, on or off, not \"onn\"; did you mean \"on\"?",
                         "carrel.yaml:9:13: error: cluster.strategy must be one of fewest-sessions, pack, spread, not \"sprad\"; did you mean \"spread\"?",
                         "carrel.yaml:10:15: error: cluster.web.door must be true or false, not \"on\"",
-                        "carrel.yaml:10:27: error: cluster.web.doors must be a URL such as wss://proxy.example/n3, at most 500 characters",
-                        "carrel.yaml:10:41: error: cluster.web.doors must be a URL such as wss://proxy.example/n3, at most 500 characters",
-                        "carrel.yaml:10:55: error: cluster.web.doors must be a URL such as wss://proxy.example/n3, at most 500 characters");
+                        "carrel.yaml:10:27: error: cluster.web.doors must be a URL of at most 500 characters, such as wss://proxy.example/n3",
+                        "carrel.yaml:10:41: error: cluster.web.doors must be a URL of at most 500 characters, such as wss://proxy.example/n3",
+                        "carrel.yaml:10:55: error: cluster.web.doors must be a URL of at most 500 characters, such as wss://proxy.example/n3");
     }
 
     @Test
@@ -325,9 +325,9 @@ class SettingsProblemsTest {
                 """))
                 .containsExactly(
                         "carrel.yaml:1:9: error: compat must be shinyproxy, not \"shiny-proxy\"; did you mean \"shinyproxy\"?",
-                        "carrel.yaml:3:16: error: faces.default-url must be a URL such as https://www.example.org, without ? and #, not \"www.example.org\"",
-                        "carrel.yaml:5:13: error: faces.maat.listen is reachable from other machines, where nobody signs in: name those that may ask in from, such as from: [192.168.1.0/24]",
-                        "carrel.yaml:6:14: error: faces.maat.process must be the name of a process such as rsession, without its path, not \"/usr/lib/rstudio/rsession\"",
+                        "carrel.yaml:3:16: error: faces.default-url must be a URL without ? or #, such as https://www.example.org, not \"www.example.org\"",
+                        "carrel.yaml:5:13: error: faces.maat.listen is reachable from other machines and has no authentication; list the allowed addresses in the from setting, such as from: [192.168.1.0/24]",
+                        "carrel.yaml:6:14: error: faces.maat.process must be a process name without a path, such as rsession, not \"/usr/lib/rstudio/rsession\"",
                         "carrel.yaml:7:25: error: faces.maat.processes-per-user must be a whole number from 1 to 1000, not \"0\"",
                         "carrel.yaml:8:5: error: unknown key \"request-live\" in faces.maat; did you mean \"request-life\"?",
                         "carrel.yaml:9:19: error: faces.maat.request-life must be from 1s to 10m, not \"1h\"");
@@ -346,24 +346,24 @@ class SettingsProblemsTest {
                 .containsExactly(
                         "carrel.yaml:1:7: error: node must be a section, not \"n1\"",
                         "carrel.yaml:2:7: error: apps must be a section, not a list",
-                        "carrel.yaml:3:8: error: drain must be one value, not a section",
+                        "carrel.yaml:3:8: error: drain must be a single value, not a section",
                         "carrel.yaml:4:8: error: hosts must be a list, not a section",
                         "carrel.yaml:5:11: error: insecure must be true or false, not \"yes\"",
-                        "carrel.yaml:6:16: error: sign-in.file has no value; leave the line out for the default");
+                        "carrel.yaml:6:16: error: sign-in.file has no value; remove the line to use the default");
     }
 
     @Test
     void a_key_may_stand_only_once() {
         assertThat(said("log: json\ndrain: 1s\nlog: plain\n"))
-                .containsExactly("carrel.yaml:3:1: error: \"log\" stands here a second time; first in line 1");
+                .containsExactly("carrel.yaml:3:1: error: duplicate key \"log\"; it first appears on line 1");
     }
 
     @Test
     void tags_and_merge_keys_are_refused() {
         assertThat(said("log: !!javax.script.ScriptEngineManager [x]\nnode:\n  <<: {name: n1}\n"))
                 .contains(
-                        "carrel.yaml:1:6: error: tags (\"tag:yaml.org,2002:javax.script.ScriptEngineManager\") aren't allowed",
-                        "carrel.yaml:3:3: error: merge keys (\"<<\") aren't supported; write the lines out");
+                        "carrel.yaml:1:6: error: YAML tags (\"tag:yaml.org,2002:javax.script.ScriptEngineManager\") are not allowed",
+                        "carrel.yaml:3:3: error: YAML merge keys (\"<<\") are not supported; repeat the settings instead");
     }
 
     @Test
@@ -371,23 +371,23 @@ class SettingsProblemsTest {
         assertThat(said("listen: 127.0.0.1:80\nnode: {name: n1\ndrain: 1s\n"))
                 .singleElement()
                 .asString()
-                .startsWith("carrel.yaml:3:6: error: not YAML: expected ',' or '}', but got :");
+                .startsWith("carrel.yaml:3:6: error: invalid YAML: expected ',' or '}', but got :");
         assertThat(said("a: 1\n\tb: 2\n"))
                 .singleElement()
                 .asString()
-                .startsWith("carrel.yaml:2:1: error: not YAML: found character '\\t(TAB)'");
+                .startsWith("carrel.yaml:2:1: error: invalid YAML: found character '\\t(TAB)'");
         assertThat(said("log: info\nlisten:\u00a0127.0.0.1:80\ndrain: 1s\n"))
                 .singleElement()
                 .asString()
-                .endsWith("; line 2 holds a no-break space: type a blank there");
+                .endsWith("; line 2 contains a non-breaking space, which must be replaced with a normal space");
     }
 
     @Test
     void one_file_holds_one_document_and_begins_with_keys() {
         assertThat(said("log: json\n---\nlog: plain\n"))
-                .containsExactly("carrel.yaml:2:1: error: a second document begins here; one file holds one");
+                .containsExactly("carrel.yaml:2:1: error: a second YAML document starts here; the file can contain only one");
         assertThat(said("- a\n"))
-                .containsExactly("carrel.yaml:1:1: error: must be lines of \"key: value\", not a list");
+                .containsExactly("carrel.yaml:1:1: error: the file must contain \"key: value\" lines, not a list");
     }
 
     @Test
@@ -397,23 +397,23 @@ class SettingsProblemsTest {
         for (int i = 1; i < 60; i++) bomb.append("a%d: &a%d [*a%d, *a%d]\n".formatted(i, i, i - 1, i - 1));
         assertThat(said(bomb + "hosts: *a59\n"))
                 .hasSizeBetween(60, 100)
-                .contains("carrel.yaml:59:6: error: hosts must hold texts, not a list");
+                .contains("carrel.yaml:59:6: error: hosts must contain strings, not a list");
         assertThat(said("hosts: &a [*a]\n"))
-                .containsExactly("carrel.yaml:1:12: error: \"*a\" stands within what it means");
+                .containsExactly("carrel.yaml:1:12: error: the YAML alias \"*a\" is undefined or refers to itself");
     }
 
     @Test
     void depth_and_size_are_bounded() throws Exception {
         assertThat(said("a: " + "[".repeat(50) + "]".repeat(50)))
-                .containsExactly("carrel.yaml:1:16: error: nested more than 12 deep");
+                .containsExactly("carrel.yaml:1:16: error: values are nested more than 12 levels deep");
         assertThat(said("a: [" + "x,".repeat(20_001) + "]"))
                 .singleElement()
                 .asString()
-                .contains("more than 20000 values");
-        assertThat(said("# " + "x".repeat(1 << 20))).containsExactly("carrel.yaml: error: is larger than 1 MiB");
+                .contains("the file has more than 20000 values");
+        assertThat(said("# " + "x".repeat(1 << 20))).containsExactly("carrel.yaml: error: the file is larger than 1 MiB");
         Files.write(directory.resolve("carrel.yaml"), "# x\nlog: \u00e9".getBytes(StandardCharsets.ISO_8859_1));
         assertThat(new Written(directory).said())
-                .containsExactly("carrel.yaml:2:1: error: is not text in UTF-8; save the file as UTF-8");
+                .containsExactly("carrel.yaml:2:1: error: this line is not valid UTF-8; save the file as UTF-8");
     }
 
     @Test
@@ -422,7 +422,7 @@ class SettingsProblemsTest {
                 .singleElement()
                 .asString()
                 .startsWith(
-                        "carrel.yaml:2:9: error: listen is reachable from other machines, and passwords would travel");
+                        "carrel.yaml:2:9: error: listen is reachable from other machines over plain HTTP, so passwords");
         assertThat(said("listen: 0.0.0.0:80\ninsecure: true")).isEmpty();
         assertThat(said("listen: 0.0.0.0:80\ntrusted-proxies: [10.1.1.1]"))
                 .singleElement()
@@ -442,8 +442,7 @@ class SettingsProblemsTest {
     @Test
     void a_domain_beside_the_portal_is_doubtful() {
         assertThat(said("hosts: [r.lab.example]\nsessions: {domain: \"*.s.lab.example\"}"))
-                .containsExactly("carrel.yaml:2:20: warning: sessions.domain shares its parent \"lab.example\" with the"
-                        + " portal r.lab.example: apps could toss cookies at the portal; a domain of its own is safer");
+                .containsExactly("carrel.yaml:2:20: warning: sessions.domain shares the parent" + " domain \"lab.example\" with the portal r.lab.example, so apps" + " could set cookies for the portal; a separate domain is safer");
     }
 
     @Test
@@ -457,9 +456,9 @@ class SettingsProblemsTest {
                         .said())
                 .containsExactlyInAnyOrder(
                         "CARREL_DRAIN: error: drain must be a duration such as 90s, 30m, 1h or 2d, not \"soon\"",
-                        "CARREL_LISTN: warning: is no setting; did you mean CARREL_LISTEN?",
-                        "--node.nam: error: is no setting; did you mean \"node.name\"?",
-                        "--node.name: error: node.name the name of a node must match [a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?, not \"N 1\"");
+                        "CARREL_LISTN: warning: unknown setting; did you mean CARREL_LISTEN?",
+                        "--node.nam: error: unknown setting; did you mean \"node.name\"?",
+                        "--node.name: error: node.name must have 1 to 63 characters (a-z, 0-9 and -) and start and end with a letter or digit, not \"N 1\"");
     }
 
     @Test
@@ -476,8 +475,8 @@ class SettingsProblemsTest {
     void secrets_in_variables_of_sessions_are_doubtful() {
         assertThat(said("apps: {a: {kind: web, env: {DB_PASSWORD: x, \"a b\": y}}}"))
                 .containsExactlyInAnyOrder(
-                        "carrel.yaml:1:28: warning: apps.a.env holds DB_PASSWORD: a variable is no place for secrets, they can be read in /proc",
-                        "carrel.yaml:1:28: error: apps.a.env holds \"a b\", which can't be the name of a variable");
+                        "carrel.yaml:1:28: warning: apps.a.env contains DB_PASSWORD, which looks like a secret; environment variables are not safe for secrets, because they can be read in /proc",
+                        "carrel.yaml:1:28: error: apps.a.env contains \"a b\", which is not a valid environment variable name");
     }
 
     @Test
@@ -522,8 +521,8 @@ class SettingsProblemsTest {
                   labels: {gpu: "a 100", "": x, zone: b}
                 """))
                 .containsExactly(
-                        "carrel.yaml:2:11: error: node.labels holds \"a 100\"; names and values are 1 to 40 of a-z A-Z 0-9 _ . -",
-                        "carrel.yaml:2:11: error: node.labels holds \"\"; names and values are 1 to 40 of a-z A-Z 0-9 _ . -");
+                        "carrel.yaml:2:11: error: node.labels contains \"a 100\"; label names and values must have 1 to 40 characters (letters, digits, \"_\", \".\" and \"-\")",
+                        "carrel.yaml:2:11: error: node.labels contains \"\"; label names and values must have 1 to 40 characters (letters, digits, \"_\", \".\" and \"-\")");
     }
 
     @Test
@@ -538,16 +537,16 @@ class SettingsProblemsTest {
                   f: {kind: rstudio, rserver: 127.0.0.1:99999, secure-cookie-key: /k, accounts: {ada: ada}}
                 """).said())
                 .containsExactly(
-                        "carrel.yaml:2:31: error: apps.a.rserver must be the path of a socket (www-socket) or a port of loopback, as /run/rstudio-server/rserver.sock or 127.0.0.1:8787, not \"run/rserver.sock\"",
+                        "carrel.yaml:2:31: error: apps.a.rserver must be a socket path (www-socket) or a loopback port, such as /run/rstudio-server/rserver.sock or 127.0.0.1:8787, not \"run/rserver.sock\"",
                         "carrel.yaml:2:68: error: apps.a.secure-cookie-key must be the absolute path of a file, not \"key\"",
-                        "carrel.yaml:3:31: error: apps.b.rserver must be the path of a socket (www-socket) or a port of loopback, as /run/rstudio-server/rserver.sock or 127.0.0.1:8787, not \"10.0.0.1:8787\"",
-                        "carrel.yaml:3:31: error: apps.b.rserver needs secure-cookie-key, the file by which rserver knows its users; usually /var/lib/rstudio-server/secure-cookie-key, the same on all machines",
-                        "carrel.yaml:3:31: error: apps.b.rserver needs accounts, who has which account of the machine: {ada: alovelace}; {\"*\": \"*\"} gives everybody the one of their own name",
-                        "carrel.yaml:4:80: error: apps.c.accounts holds \"A da\", which can't be a user's name",
-                        "carrel.yaml:4:80: error: apps.c.accounts holds \"-r\", which can't be an account",
-                        "carrel.yaml:5:32: error: apps.d.accounts has a meaning with rserver only: the server that runs already",
-                        "carrel.yaml:6:41: error: apps.e.rserver has a meaning for users' apps of the kind rstudio only",
-                        "carrel.yaml:7:31: error: apps.f.rserver must be the path of a socket (www-socket) or a port of loopback, as /run/rstudio-server/rserver.sock or 127.0.0.1:8787, not \"127.0.0.1:99999\"");
+                        "carrel.yaml:3:31: error: apps.b.rserver must be a socket path (www-socket) or a loopback port, such as /run/rstudio-server/rserver.sock or 127.0.0.1:8787, not \"10.0.0.1:8787\"",
+                        "carrel.yaml:3:31: error: apps.b.rserver requires secure-cookie-key, the key file that RStudio Server uses to authenticate users; the file is usually /var/lib/rstudio-server/secure-cookie-key and must be the same on all nodes",
+                        "carrel.yaml:3:31: error: apps.b.rserver requires accounts, which maps users to system accounts, such as {ada: alovelace}; {\"*\": \"*\"} maps every user to the account with the same name",
+                        "carrel.yaml:4:80: error: apps.c.accounts contains \"A da\", which is not a valid user name",
+                        "carrel.yaml:4:80: error: apps.c.accounts contains \"-r\", which is not a valid system account name",
+                        "carrel.yaml:5:32: error: apps.d.accounts can only be used when rserver is set to the address of a running RStudio Server",
+                        "carrel.yaml:6:41: error: apps.e.rserver can only be used for apps of kind rstudio that are not services",
+                        "carrel.yaml:7:31: error: apps.f.rserver must be a socket path (www-socket) or a loopback port, such as /run/rstudio-server/rserver.sock or 127.0.0.1:8787, not \"127.0.0.1:99999\"");
     }
 
     @Test
@@ -557,7 +556,7 @@ class SettingsProblemsTest {
                         "carrel.yaml:1:47: error: sessions.pam-service must be the name of a file in /etc/pam.d, such as carrel, not \"../su\"");
         assertThat(said("sessions: {pam-service: carrel}"))
                 .containsExactly(
-                        "carrel.yaml:1:25: error: sessions.pam-service has a meaning with sessions.accounts only: who has which account of the machine");
+                        "carrel.yaml:1:25: error: sessions.pam-service requires sessions.accounts, which maps users to system accounts");
     }
 
     @Test
@@ -571,15 +570,11 @@ class SettingsProblemsTest {
                   e: {kind: web, visitors: true, service: true}
                 """))
                 .containsExactly(
-                        "carrel.yaml:2:32: warning: apps.a.visitors lets anybody who comes run programs on this machine",
-                        "carrel.yaml:3:25: error: apps.b.embed has no meaning for a service, which says by its own"
-                                + " headers who may show it",
-                        "carrel.yaml:4:28: error: apps.c.visitors must be true, false or how many at once, up to 10000,"
-                                + " not \"0\"",
-                        "carrel.yaml:5:41: error: apps.d.embed must hold addresses of sites such as"
-                                + " https://www.example.org, not \"www.example.org\"",
-                        "carrel.yaml:6:28: error: apps.e.visitors has no meaning for a service; anonymous: true lets"
-                                + " everybody use its copies");
+                        "carrel.yaml:2:32: warning: apps.a.visitors allows anyone to run code on this node without signing in",
+                        "carrel.yaml:3:25: error: apps.b.embed cannot be used for a" + " service; a service controls embedding with its own HTTP headers",
+                        "carrel.yaml:4:28: error: apps.c.visitors must be true, false or" + " a number of concurrent visitors up to 10000, not \"0\"",
+                        "carrel.yaml:5:41: error: apps.d.embed must contain site URLs" + " such as https://www.example.org, not \"www.example.org\"",
+                        "carrel.yaml:6:28: error: apps.e.visitors cannot be used for a" + " service; set anonymous: true to allow access without signing in");
     }
 
     @Test
@@ -592,12 +587,12 @@ class SettingsProblemsTest {
                   d: {kind: web, revision: main}
                 """))
                 .satisfiesExactly(
-                        line -> assertThat(line).contains("apps.a.source needs a revision: the whole id of a commit"),
-                        line -> assertThat(line).contains("apps.b.revision must be the whole id of a commit"),
+                        line -> assertThat(line).contains("apps.a.source requires revision to be set to a full commit ID"),
+                        line -> assertThat(line).contains("apps.b.revision must be a full commit ID"),
                         line -> assertThat(line)
-                                .contains("apps.c.source must be the address")
+                                .contains("apps.c.source must be a path, or the URL")
                                 .contains("without a password"),
-                        line -> assertThat(line).contains("apps.d.revision has a meaning with a source only"));
+                        line -> assertThat(line).contains("apps.d.revision can only be used when source is set"));
     }
 
     @Test
@@ -612,13 +607,10 @@ class SettingsProblemsTest {
                   f: {kind: shiny, warm: 3}
                 """))
                 .containsExactly(
-                        "carrel.yaml:2:28: error: apps.a.warm has a meaning for the kinds shiny and web only: sessions"
-                                + " of others are one user's from the start",
-                        "carrel.yaml:3:39: error: apps.b.warm can't go with files: true: sessions with files are one"
-                                + " user's from the start",
-                        "carrel.yaml:4:39: error: apps.c.warm has no meaning for a service, whose copies run before"
-                                + " anybody asks",
-                        "carrel.yaml:5:37: error: apps.d.warm.min-free can't be more than max (2), not \"5\"",
+                        "carrel.yaml:2:28: error: apps.a.warm can only be used for the app kinds shiny and" + " web, because sessions of other kinds must know their user when they start",
+                        "carrel.yaml:3:39: error: apps.b.warm cannot be used with files: true, because" + " sessions with a home directory must know their user when they start",
+                        "carrel.yaml:4:39: error: apps.c.warm cannot be used for a" + " service, because service replicas are not started on demand",
+                        "carrel.yaml:5:37: error: apps.d.warm.min-free must be at most max (2), not \"5\"",
                         "carrel.yaml:6:32: error: apps.e.warm.ttl must be from 1m to 7d, not \"1s\"",
                         "carrel.yaml:6:36: error: unknown key \"free\" in apps.e.warm",
                         "carrel.yaml:7:26: error: apps.f.warm must be a section, not \"3\"");
@@ -636,17 +628,12 @@ class SettingsProblemsTest {
                   f: {image: x, container: {volumes: ["/srv/{user}:/data"]}, seats: 2, warm: {}}
                 """))
                 .containsExactly(
-                        "carrel.yaml:2:29: error: apps.a.seats has a meaning for the kinds shiny and web only: sessions"
-                                + " of others are one user's alone",
-                        "carrel.yaml:3:40: error: apps.b.seats can't go with files: true: sessions with files are one"
-                                + " user's alone",
+                        "carrel.yaml:2:29: error: apps.a.seats can only be used for the app kinds shiny" + " and web, because sessions of other kinds cannot be shared between users",
+                        "carrel.yaml:3:40: error: apps.b.seats cannot be used with files: true," + " because sessions with a home directory cannot be shared between users",
                         "carrel.yaml:4:27: error: apps.c.seats must be a whole number from 1 to 1000, not \"1001\"",
-                        "carrel.yaml:5:67: error: apps.d.seats can't go with {prefix} in the command: each user comes by"
-                                + " a path of their own",
-                        "carrel.yaml:7:69: error: apps.f.seats can't go with {user} in a volume: whose it is isn't known"
-                                + " when it starts",
-                        "carrel.yaml:7:78: error: apps.f.warm can't go with {user} in a volume: whose it is isn't known"
-                                + " when it starts");
+                        "carrel.yaml:5:67: error: apps.d.seats cannot be used with {prefix} in the" + " command, because each user of a shared session has a different URL path",
+                        "carrel.yaml:7:69: error: apps.f.seats cannot be used with {user} in a" + " volume, because the session starts before its user is known",
+                        "carrel.yaml:7:78: error: apps.f.warm cannot be used with {user} in a" + " volume, because the session starts before its user is known");
     }
 
     @Test
@@ -659,11 +646,9 @@ class SettingsProblemsTest {
                   d: {kind: shiny, start: warm}
                 """))
                 .containsExactly(
-                        "carrel.yaml:2:29: error: apps.a.start can be fork for kind shiny only",
-                        "carrel.yaml:3:27: error: apps.b.start can't be auto with files: true, since forked sessions"
-                                + " aren't one user's",
-                        "carrel.yaml:4:27: error: apps.c.start has no meaning for a service, whose copies run before"
-                                + " anybody asks",
+                        "carrel.yaml:2:29: error: apps.a.start can be fork only for apps of kind ",
+                        "carrel.yaml:3:27: error: apps.b.start cannot be auto with files:" + " true, because forked sessions cannot use a user's home directory",
+                        "carrel.yaml:4:27: error: apps.c.start cannot be used for a" + " service, because service replicas are not started on demand",
                         "carrel.yaml:5:27: error: apps.d.start must be ordinary, auto or fork, not \"warm\"");
     }
 }

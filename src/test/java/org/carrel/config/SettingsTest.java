@@ -720,10 +720,10 @@ class SettingsTest {
                 .anyMatch(line -> line.contains("apps.bad.port"))
                 .anyMatch(line -> line.contains("apps.bad.grace must be from 1s to 1d, or never"))
                 .anyMatch(line -> line.contains("apps.bad.allow"))
-                .anyMatch(line -> line.contains("apps.desk.port has a meaning for services only"))
-                .anyMatch(line -> line.contains("apps.lone.connections has a meaning with a port only"))
-                .anyMatch(line -> line.contains("apps.same.tls-port must be another one than port"))
-                .anyMatch(line -> line.contains("apps.bare.client-ca has a meaning with a tls-port only"));
+                .anyMatch(line -> line.contains("apps.desk.port can only be used for a service"))
+                .anyMatch(line -> line.contains("apps.lone.connections can only be used when port is set"))
+                .anyMatch(line -> line.contains("apps.same.tls-port must be different from port"))
+                .anyMatch(line -> line.contains("apps.bare.client-ca can only be used when tls-port is set"));
     }
 
     @Test
@@ -734,11 +734,11 @@ class SettingsTest {
                   desk: {kind: web, anonymous: true, install: [sh], host: www.example.org}
                   both: {kind: web, service: true, host: a.example.org, trusted: true}
                 """).said())
-                .anyMatch(line -> line.contains("apps.site.idle has no meaning for a service"))
-                .anyMatch(line -> line.contains("apps.desk.anonymous has a meaning for services only"))
-                .anyMatch(line -> line.contains("apps.desk.install has a meaning for services only"))
-                .anyMatch(line -> line.contains("apps.desk.host has a meaning for services only"))
-                .anyMatch(line -> line.contains("apps.both.trusted has no meaning for a service with a host"));
+                .anyMatch(line -> line.contains("apps.site.idle cannot be used for a service"))
+                .anyMatch(line -> line.contains("apps.desk.anonymous can only be used for a service"))
+                .anyMatch(line -> line.contains("apps.desk.install can only be used for a service"))
+                .anyMatch(line -> line.contains("apps.desk.host can only be used for a service"))
+                .anyMatch(line -> line.contains("apps.both.trusted cannot be used with host"));
     }
 
     @Test

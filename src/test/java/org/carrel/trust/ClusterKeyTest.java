@@ -58,7 +58,7 @@ class ClusterKeyTest {
         Map<Path, String> before = contents();
         assertThatIOException()
                 .isThrownBy(() -> ClusterKey.make(directory, LAB, new TestClock().instant()))
-                .withMessageContaining("is there already")
+                .withMessageContaining("already exists")
                 .withMessageContaining("--key DIR");
         assertThat(contents()).isEqualTo(before);
     }
@@ -110,14 +110,14 @@ class ClusterKeyTest {
             assertThatIOException()
                     .isThrownBy(() -> ClusterKey.open(directory))
                     .withMessageContaining(file.toString())
-                    .withMessageContaining("copy the whole key directory anew");
+                    .withMessageContaining("copy the whole key directory again");
             assertThat(file).hasBinaryContent(content);
         }
         Files.delete(file);
         assertThatIOException()
                 .isThrownBy(() -> ClusterKey.open(directory))
-                .withMessageContaining("there is no " + file)
-                .withMessageContaining("copy the whole key directory anew");
+                .withMessageContaining("file not found: " + file)
+                .withMessageContaining("copy the whole key directory again");
     }
 
     @Test
@@ -127,7 +127,7 @@ class ClusterKeyTest {
         Files.write(directory.resolve("ca.key"), Files.readAllBytes(other.resolve("ca.key")));
         assertThatIOException()
                 .isThrownBy(() -> ClusterKey.open(directory))
-                .withMessageContaining("don't belong together");
+                .withMessageContaining("do not match");
     }
 
     @Test
@@ -145,7 +145,7 @@ class ClusterKeyTest {
         Files.write(directory.resolve("ca.key"), Pem.of(keys.getPrivate()));
         assertThatIOException()
                 .isThrownBy(() -> ClusterKey.open(directory))
-                .withMessageContaining("not the certificate of a cluster");
+                .withMessageContaining("not a cluster certificate");
     }
 
     private Map<Path, String> contents() throws IOException {

@@ -105,7 +105,7 @@ class JoinByTokenTest {
         for (Set<Role> more : List.of(BOTH, Set.of(Role.GATEWAY), Set.<Role>of()))
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> issuer.renew(itself, more, SigningRequest.of(keys)))
-                    .withMessageContaining("wasn't invited");
+                    .withMessageContaining("was not invited");
     }
 
     @Test
@@ -205,10 +205,10 @@ class JoinByTokenTest {
         Path target = temp.resolve("key2");
         assertThatIOException()
                 .isThrownBy(() -> newcomer.settle(welcome.certificate(), other, welcome.secret(), DOORS, target))
-                .withMessageContaining("another cluster");
+                .withMessageContaining("a cluster that does not match the join token");
         assertThatIOException()
                 .isThrownBy(() -> newcomer.settle(notMine, welcome.cluster(), welcome.secret(), DOORS, target))
-                .withMessageContaining("another node");
+                .withMessageContaining("a different node");
         assertThatIOException()
                 .isThrownBy(
                         () -> newcomer.settle(welcome.certificate(), welcome.cluster(), new byte[3], DOORS, target));

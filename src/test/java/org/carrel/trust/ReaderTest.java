@@ -36,7 +36,7 @@ class ReaderTest {
     @Test
     void the_command_that_is_named_opens_the_file() throws Exception {
         String said = said(file);
-        assertThat(said).startsWith("may not be read by user 69999");
+        assertThat(said).startsWith("is not readable by Carrel, which runs as user 69999");
         String command = said.substring(said.indexOf(": ") + 2);
         assertThat(new ProcessBuilder("sh", "-c", command).inheritIO().start().waitFor())
                 .isZero();

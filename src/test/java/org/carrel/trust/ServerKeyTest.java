@@ -57,21 +57,21 @@ class ServerKeyTest {
     void a_key_of_another_certificate_is_found_out() throws Exception {
         PemFiles files = first.copy(directory);
         PemFiles others = second;
-        refused(files.certificate(), others.key()).hasMessageContaining("is not the key of the certificate in");
+        refused(files.certificate(), others.key()).hasMessageContaining("does not match the certificate in");
         PemFiles rsa = PemFiles.make(directory, "c", "-keyalg", "RSA", "-keysize", "2048");
-        refused(files.certificate(), rsa.key()).hasMessageContaining("holds no EC key");
+        refused(files.certificate(), rsa.key()).hasMessageContaining("does not contain the EC key");
     }
 
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
-                "|holds no private key",
-                "hello|holds no private key",
-                "-----BEGIN PRIVATE KEY-----\\nAAAA\\n-----END PRIVATE KEY-----|holds no EC key",
-                "-----BEGIN PRIVATE KEY-----\\nMIGH|holds no private key",
+                "|does not contain a private key",
+                "hello|does not contain a private key",
+                "-----BEGIN PRIVATE KEY-----\\nAAAA\\n-----END PRIVATE KEY-----|does not contain the EC key",
+                "-----BEGIN PRIVATE KEY-----\\nMIGH|does not contain a private key",
                 "-----BEGIN RSA PRIVATE KEY-----\\nMIGH|openssl pkcs8 -topk8 -nocrypt",
-                "-----BEGIN ENCRYPTED PRIVATE KEY-----\\nMIGH|locked with a password"
+                "-----BEGIN ENCRYPTED PRIVATE KEY-----\\nMIGH|protected by a password"
             })
     void a_key_that_cannot_be_used_says_what_to_do(String text, String said) throws Exception {
         PemFiles files = first.copy(directory);
@@ -86,14 +86,14 @@ class ServerKeyTest {
         PemFiles files = first.copy(directory);
         String whole = Files.readString(files.certificate());
         Files.writeString(files.certificate(), whole.substring(0, whole.length() / 2));
-        refused(files.certificate(), files.key()).hasMessageContaining("holds no certificate that can be read");
+        refused(files.certificate(), files.key()).hasMessageContaining("does not contain a valid certificate");
         Files.writeString(files.certificate(), "");
-        refused(files.certificate(), files.key()).hasMessageContaining("holds no certificate");
+        refused(files.certificate(), files.key()).hasMessageContaining("does not contain a certificate");
         Files.write(files.certificate(), new byte[1 << 20]);
         refused(files.certificate(), files.key()).hasMessageContaining("too large");
         Files.delete(files.certificate());
-        refused(files.certificate(), files.key()).hasMessageContaining("is not there");
-        refused(directory, files.key()).hasMessageContaining("can't be read");
+        refused(files.certificate(), files.key()).hasMessageContaining("does not exist");
+        refused(directory, files.key()).hasMessageContaining("cannot be read");
     }
 
     private static AbstractThrowableAssert<?, ? extends Throwable> refused(Path certificate, Path key) {

@@ -182,7 +182,7 @@ class ShutOutListTest {
         one.shutOut().say(two.node(), "two", true);
         assertThatThrownBy(() -> client.say("heartbeat", server))
                 .isInstanceOf(SSLException.class)
-                .hasMessageContaining("shut out");
+                .hasMessageContaining("has been revoked");
         assertThatThrownBy(() -> server.say("answer", client)).isInstanceOf(SSLException.class);
         assertThat(one.mutual(Role.ALL).peer(server.engine().getSession())).isEmpty();
         assertThat(one.refusals().count(Cause.SHUT_OUT)).isEqualTo(1);
@@ -198,7 +198,7 @@ class ShutOutListTest {
         stale.set(true);
         assertThatThrownBy(() -> client.say("heartbeat", server))
                 .isInstanceOf(SSLException.class)
-                .hasMessageContaining("nothing has been heard");
+                .hasMessageContaining("has not responded");
     }
 
     private static void shakeHands(End client, End server) throws SSLException {

@@ -108,7 +108,7 @@ class TrustTest {
         ClusterKey cluster = ClusterKey.open(key);
         PeerCheck check = (PeerCheck) one.mutual(BOTH).trustManager();
         assertThatThrownBy(() -> check.checkClientTrusted(new X509Certificate[] {cluster.certificate()}, "EC"))
-                .hasMessageContaining("no certificate of a node");
+                .hasMessageContaining("not a node certificate");
         assertThat(one.refusals().count(Cause.SHAPE)).isEqualTo(1);
     }
 

@@ -69,7 +69,7 @@ public final class UserInvitations {
     /// For a class: whoever has it becomes a user in the group, until it has so many members.
     public Invitation into(String group, int places, Duration life) {
         require(places > 0 && places <= PLACES_MOST, "a group invitation must be for 1 to " + PLACES_MOST + " users");
-        require(!group.equals(Account.ADMIN_GROUP), "a group invitation can't be used to create administrators");
+        require(!group.equals(Account.ADMIN_GROUP), "a group invitation cannot be used to create administrators");
         return signed(MANY + " " + group + " " + places, life);
     }
 
@@ -88,7 +88,7 @@ public final class UserInvitations {
         return switch (find(code)) {
             case Found.Over() -> new Outcome.Refused("This link has expired or has already been used. Ask for a new link.");
             case Found.Full(int places) ->
-                new Outcome.Refused("This invitation has reached its limit of " + places + " users. Contact the person who sent you the link.");
+                new Outcome.Refused("All " + places + " places on this invitation link are taken. Contact the person who sent you the link.");
             case Found.Open(var user) -> {
                 Optional<UserId> wanted = user.or(() -> UserId.ofClient(Transliteration.latin(name)));
                 if (wanted.isEmpty()) yield new Outcome.Refused("Choose a user name that consists of letters and digits.");

@@ -81,7 +81,7 @@ public final class PamProvider implements PasswordProvider {
     private Status gone(String name) {
         Instant since = missing.computeIfAbsent(name, _ -> time.instant());
         return since.plus(GONE_AFTER).isAfter(time.instant())
-                ? new Status.Unreachable("the system account " + name + " can't be found at the moment")
+                ? new Status.Unreachable("the system account " + name + " cannot be found at the moment")
                 : new Status.Disabled("the system account " + name + " no longer exists");
     }
 

@@ -69,7 +69,7 @@ public final class ProviderWatch implements Troubles, AutoCloseable {
                 .ifPresent(silence -> all.add(new Trouble(
                         "users",
                         "the identity provider " + id + " has not responded since " + silence.since() + ": " + silence.why(),
-                        "restore the connection to the identity provider; until then its users can't" + " sign in, and those who are already signed in stay signed in for one day"))));
+                        "restore the connection to the identity provider; until then its users cannot" + " sign in, and those who are already signed in stay signed in for one day"))));
         return all;
     }
 

@@ -117,7 +117,7 @@ public record Roster(List<Person> people, List<Skipped> skipped, String guessed)
         void add(int line, String called, String name, String mail, Set<String> groups) throws UnreadableException {
             Optional<UserId> user = UserId.ofClient(Transliteration.latin(called));
             if (user.isEmpty() || Account.isReserved(user.get())) {
-                skip(line, "\"" + called + "\" can't be used as a user name; add a \"user\" column to choose a different name");
+                skip(line, "\"" + called + "\" cannot be used as a user name; add a \"user\" column to choose a different name");
                 return;
             }
             Person before = people.get(user.get());
@@ -129,7 +129,7 @@ public record Roster(List<Person> people, List<Skipped> skipped, String guessed)
             Set<String> all = new TreeSet<>(groups);
             if (before != null) all.addAll(before.groups());
             if (all.contains(Account.ADMIN_GROUP)) {
-                skip(line, "a class list can't create administrators; add " + user.get() + " to the admin group after the import");
+                skip(line, "a class list cannot create administrators; add " + user.get() + " to the admin group after the import");
                 return;
             }
             int first = before == null ? line : before.line();

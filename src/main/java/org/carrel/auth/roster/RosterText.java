@@ -21,7 +21,7 @@ record RosterText(String text, String guessed) {
     static RosterText of(byte[] file) throws UnreadableException {
         if (startsWith(file, 'P', 'K', 3, 4) || startsWith(file, 0xD0, 0xCF, 0x11, 0xE0))
             throw new UnreadableException(
-                    "Spreadsheet files can't be imported directly. Save the" + " spreadsheet as CSV and import the CSV file.");
+                    "Spreadsheet files cannot be imported directly. Save the" + " spreadsheet as CSV and import the CSV file.");
         if (startsWith(file, 0xFF, 0xFE)) return proven(file, StandardCharsets.UTF_16LE);
         if (startsWith(file, 0xFE, 0xFF)) return proven(file, StandardCharsets.UTF_16BE);
         if (file.length > 1 && file[0] != 0 && file[1] == 0) return proven(file, StandardCharsets.UTF_16LE);

@@ -36,9 +36,9 @@ class UserLinesTest {
                 .hasSize(5)
                 .anySatisfy(fault -> assertFault(fault, 1, "the password must be hashed"))
                 .anySatisfy(fault -> assertFault(fault, 3, "a user name must match"))
-                .anySatisfy(fault -> assertFault(fault, 4, "ben stands here twice"))
-                .anySatisfy(fault -> assertFault(fault, 5, "a line is name:hash:groups"))
-                .anySatisfy(fault -> assertFault(fault, 6, "a group must match"))
+                .anySatisfy(fault -> assertFault(fault, 4, "ben is already defined on an earlier line"))
+                .anySatisfy(fault -> assertFault(fault, 5, "expected name:hash or name:hash:groups"))
+                .anySatisfy(fault -> assertFault(fault, 6, "a group name must match"))
                 .noneSatisfy(fault -> assertThat(fault.what()).contains(HASH));
     }
 
@@ -51,7 +51,7 @@ class UserLinesTest {
     void a_file_of_nothing_but_faults_tells_of_the_first_hundred() {
         assertThat(UserLines.parse("x\n".repeat(1_000)).faults())
                 .hasSize(UserLines.MAX_FAULTS)
-                .endsWith(new UserLines.Fault(100, "a line is name:hash:groups, with 2 or 3 parts, not 1"));
+                .endsWith(new UserLines.Fault(100, "expected name:hash or name:hash:groups, but the number of fields is 1"));
     }
 
     @ParameterizedTest
@@ -110,7 +110,7 @@ class UserLinesTest {
         for (String name : List.of("_anybody", "_service.site", "local", "root")) {
             UserLines lines = UserLines.parse(name + ":" + PasswordHash.of("pw").text() + ":admin\n");
             assertThat(lines.entries()).as(name).isEmpty();
-            assertThat(lines.faults().getFirst().what()).contains("can't sign in");
+            assertThat(lines.faults().getFirst().what()).contains("cannot be used to sign in");
         }
     }
 }

@@ -209,7 +209,7 @@ class LdapProviderTest extends AuthenticatorContract {
                 .isInstanceOfSatisfying(
                         Verdict.Challenge.class,
                         said -> assertThat(said.why())
-                                .contains("several entries")
+                                .contains("several LDAP entries")
                                 .contains("uid=ben"));
     }
 
@@ -290,7 +290,7 @@ class LdapProviderTest extends AuthenticatorContract {
             assertThat(signIn(at(server.replace("127.0.0.1", "127.0.0.2")), "ada"))
                     .isInstanceOfSatisfying(
                             Verdict.Unreachable.class,
-                            said -> assertThat(said.why()).contains("is for another name"));
+                            said -> assertThat(said.why()).contains("does not match its host name"));
     }
 
     @Test

@@ -312,10 +312,10 @@ class OidcProviderTest {
                 .contains("Bad secret")
                 .contains("client-secret-file");
         Files.delete(directory.resolve("secret"));
-        assertThat(provider.faults()).singleElement().asString().contains("can't be read");
+        assertThat(provider.faults()).singleElement().asString().contains("could not read the client secret");
         OidcProvider notYetAsked = provider("groups");
         there.close();
-        assertThat(notYetAsked.faults()).singleElement().asString().contains("doesn't answer");
+        assertThat(notYetAsked.faults()).singleElement().asString().contains("is not responding");
     }
 
     @Test

@@ -148,7 +148,7 @@ class PamProviderTest extends AuthenticatorContract {
             assertThat(open.tell("root"))
                     .isInstanceOfSatisfying(
                             Told.Untold.class,
-                            untold -> assertThat(untold.why()).contains("the account root has the uid 0"));
+                            untold -> assertThat(untold.why()).contains("the account root has the UID 0"));
             assertThat(open.authenticate(new Credentials("Known-To-PAM-only", "any")))
                     .isInstanceOfSatisfying(Verdict.Vouched.class, vouched -> {
                         assertThat(vouched.claims().username()).isEqualTo("known-to-pam-only");
@@ -177,7 +177,7 @@ class PamProviderTest extends AuthenticatorContract {
             assertThat(by(without).authenticate(new Credentials(ACCOUNT, "any")))
                     .isInstanceOfSatisfying(
                             Verdict.Unreachable.class,
-                            it -> assertThat(it.why()).startsWith("there is no " + directory.resolve("unwritten")));
+                            it -> assertThat(it.why()).startsWith("the PAM service file " + directory.resolve("unwritten") + " does not exist"));
         }
     }
 
@@ -237,7 +237,7 @@ class PamProviderTest extends AuthenticatorContract {
                 assertThat(by(hanging).authenticate(new Credentials(ACCOUNT, PASSWORD)))
                         .isInstanceOfSatisfying(
                                 Verdict.Unreachable.class,
-                                it -> assertThat(it.why()).contains("has ended"));
+                                it -> assertThat(it.why()).contains("process exited"));
         }
     }
 }

@@ -111,7 +111,7 @@ class UserRegisterTest {
         assertThat(desk().add(new UserId("ben"), Optional.empty(), Set.of()))
                 .isInstanceOfSatisfying(
                         Outcome.Refused.class,
-                        refused -> assertThat(refused.why()).contains("users file of n2"));
+                        refused -> assertThat(refused.why()).contains("users file on n2"));
         elsewhere = new Standing.Untold(new NodeName("n3"));
         assertThat(enrol(claims("2", "ben"))).isInstanceOf(Enrolled.Refused.class);
         assertThat(enrol(claims("1", "ada"))).as("who is here already").isInstanceOf(Enrolled.As.class);

@@ -83,12 +83,12 @@ class RosterTest {
         assertThat(roster.people()).extracting(it -> it.user().value()).containsExactly("ada");
         assertThat(roster.skipped())
                 .containsExactly(
-                        new Skipped(4, "ada is somebody else in line 2; add a column \"user\""),
-                        new Skipped(5, "nobody is named there"),
-                        new Skipped(6, "nobody can be called \"root\" here; add a column \"user\""),
-                        new Skipped(7, "\"cem(at)uni.example\" is no e-mail address"),
-                        new Skipped(8, "nobody can be called \"李明\" here; add a column \"user\""),
-                        new Skipped(9, "no list makes administrators; give eve that group afterwards"));
+                        new Skipped(4, "ada is already the user name of a different person on line 2; add a \"user\" column to choose a different name"),
+                        new Skipped(5, "the row has no name or email address"),
+                        new Skipped(6, "\"root\" cannot be used as a user name; add a \"user\" column to choose a different name"),
+                        new Skipped(7, "\"cem(at)uni.example\" is not a valid email address"),
+                        new Skipped(8, "\"李明\" cannot be used as a user name; add a \"user\" column to choose a different name"),
+                        new Skipped(9, "a class list cannot create administrators; add eve to the admin group after the import"));
     }
 
     @Test
@@ -129,9 +129,9 @@ class RosterTest {
     @Test
     void a_file_that_is_no_list_says_what_to_do() {
         assertThatThrownBy(() -> Roster.read(new byte[] {'P', 'K', 3, 4, 0})).hasMessageContaining("as CSV");
-        assertThatThrownBy(() -> read("Ada Müller\nBen Groß\n")).hasMessageContaining("No row names the columns");
-        assertThatThrownBy(() -> read("name;group\n")).hasMessageContaining("Nobody");
-        assertThatThrownBy(() -> read("")).hasMessageContaining("Nobody");
+        assertThatThrownBy(() -> read("Ada Müller\nBen Groß\n")).hasMessageContaining("has no header row");
+        assertThatThrownBy(() -> read("name;group\n")).hasMessageContaining("does not list any people");
+        assertThatThrownBy(() -> read("")).hasMessageContaining("does not list any people");
     }
 
     @Test
