@@ -63,14 +63,14 @@ class AnsibleInventoryTest {
     void a_name_that_is_none_makes_no_inventory(String name) {
         List<NodeInfo> nodes = List.of(node(name, "up", "10.0.0.7:7444", "1"));
         assertThatThrownBy(() -> new AnsibleInventory(nodes, false))
-                .hasMessageContaining("is no name of a node")
+                .hasMessageContaining("is not a valid node name")
                 .hasMessageNotContaining("\n");
     }
 
     @Test
     void two_nodes_of_one_name_make_no_inventory() {
         List<NodeInfo> nodes = List.of(node("n7", "up", "10.0.0.7:7444", "1"), node("n7", "up", "10.0.0.8:7444", "1"));
-        assertThatThrownBy(() -> new AnsibleInventory(nodes, false)).hasMessageContaining("two nodes are called n7");
+        assertThatThrownBy(() -> new AnsibleInventory(nodes, false)).hasMessageContaining("two nodes have the name n7");
     }
 
     private static Map<String, Object> only(NodeInfo node) {

@@ -29,8 +29,11 @@ import org.carrel.domain.app.Choices;
 import org.carrel.domain.app.Quota;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.idle.IdleVerdict;
+import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.machine.Resources;
+import org.carrel.domain.membership.Candidate;
 import org.carrel.domain.node.Metadata;
 import org.carrel.domain.portal.Notice;
 import org.carrel.domain.quota.GroupRule;
@@ -42,6 +45,7 @@ import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.http.RequestId;
 import org.carrel.port.Begun;
+import org.carrel.port.NodeFacts;
 import org.carrel.port.OtherNode;
 import org.carrel.port.Progress.Stage;
 import org.carrel.port.SessionRequest;
@@ -94,11 +98,11 @@ class CommandsTest {
     @Test
     void who_has_files_on_a_dead_machine_goes_on_with_the_copy() {
         assertThat(run("home", "ada")).isZero();
-        assertThat(output()).contains("The files of ada are on n7, with a copy on n8 (");
+        assertThat(output()).contains("The home directory of ada is on n7, with a replica on n8 (");
         assertThat(run("home", "ada", "--json")).isZero();
         assertThat(output()).as("n7 was forgotten").contains("\"silentSince\"");
         assertThat(run("home", "restore", "ada")).isZero();
-        assertThat(output()).contains("The files of ada are on n8 now.");
+        assertThat(output()).contains("The home directory of ada is now on n8.");
         environment.put("CARREL_TOKEN", tokenOf("admin", Scope.ADMIN));
         assertThat(run("home", "restore", "--of", "n7", "--json")).isZero();
         assertThat(output()).contains("\"node\" : \"n8\"");
@@ -166,7 +170,7 @@ class CommandsTest {
         Path file = Files.createDirectories(home.resolve(".config/carrel")).resolve("token");
         Files.writeString(file, "carrel_old");
         assertThat(run("apps")).isEqualTo(3);
-        assertThat(errors()).contains("the token in " + file + " doesn't hold", "carrel token --save");
+        assertThat(errors()).contains("The token in " + file + " is not valid", "carrel token --save");
     }
 
     @Test
@@ -200,13 +204,13 @@ class CommandsTest {
         assertThat(errors()).contains("install r-base-core");
         server.close();
         assertThat(run("apps")).isEqualTo(5);
-        assertThat(errors()).contains("can't reach Carrel at " + server.url());
+        assertThat(errors()).contains("Could not connect to Carrel at " + server.url());
     }
 
     @Test
     void a_socket_that_is_not_there_is_5_too() {
         assertThat(run("apps", "--url", "unix:" + home.resolve("none"))).isEqualTo(5);
-        assertThat(errors()).contains("can't reach Carrel at unix:" + home.resolve("none"));
+        assertThat(errors()).contains("Could not connect to Carrel at unix:" + home.resolve("none"));
     }
 
     @Test
@@ -216,7 +220,7 @@ class CommandsTest {
         assertThat(run("apps")).as(errors()).isZero();
         Files.delete(file);
         assertThat(run("apps")).isEqualTo(1);
-        assertThat(errors()).contains("there is no file " + file);
+        assertThat(errors()).contains("File not found: " + file);
     }
 
     @Test
@@ -265,7 +269,7 @@ class CommandsTest {
         environment.put("CARREL_TOKEN", tokenOf("root", Scope.ADMIN));
         assertThat(run("notice", "Maintenance at 18:00", "--until", "2099-10-09T20:00", "--warning"))
                 .isZero();
-        assertThat(output()).contains("All users read it now (until 2099-10-09T20:00).");
+        assertThat(output()).contains("The notice is now shown to all users (until 2099-10-09T20:00).");
         assertThat(server.house.notices.shown())
                 .singleElement()
                 .satisfies(notice -> assertThat(notice.kind()).isEqualTo(Notice.Kind.WARNING));
@@ -291,15 +295,15 @@ class CommandsTest {
         typed = Optional.of("n");
         String id = "0000000000000007";
         assertThat(run("forget", id, "--revoke")).isNotZero();
-        assertThat(errors()).contains("Nothing was forgotten");
+        assertThat(errors()).contains("The node was not removed");
         assertThat(server.house.shutOuts.present()).isEmpty();
         assertThat(run("forget", id, "--revoke", "--yes")).isZero();
-        assertThat(output()).contains("Shut out n7.");
-        assertThat(errors()).contains("make a new key");
+        assertThat(output()).contains("Revoked node n7.");
+        assertThat(errors()).contains("create a new key");
         assertThat(run("forget", "--list")).isZero();
         assertThat(output()).contains("n7", id);
         assertThat(run("forget", "n7", "--undo")).isZero();
-        assertThat(output()).contains("Let in again n7");
+        assertThat(output()).contains("Node n7 is no longer revoked");
         assertThat(run("forget", "n7", "--undo")).isEqualTo(4);
         for (String[] wrong :
                 new String[][] {{"forget"}, {"forget", "n7", "--list"}, {"forget", "n7", "--undo", "--revoke"}})
@@ -328,7 +332,7 @@ class CommandsTest {
         assertThat(json().at("/items/0/slots")).hasSize(4);
         server.house.pools.others = List.of(new NodeName("n2"));
         assertThat(run("pools")).isZero();
-        assertThat(errors()).contains("n2 doesn't answer: the pools that it manages are missing.");
+        assertThat(errors()).contains("n2 is not responding. The pools that this node manages are not listed.");
         assertThat(run("pools", "jupyter")).as("it may be one of n2's").isEqualTo(5);
     }
 
@@ -337,14 +341,14 @@ class CommandsTest {
         environment.put("CARREL_TOKEN", tokenOf("root", Scope.ADMIN));
         assertThat(run("pool", "resize", "rstudio", "--min-free", "3", "--max", "5"))
                 .isZero();
-        assertThat(output()).contains("rstudio keeps 3 free, and has 5 at most.");
+        assertThat(output()).contains("rstudio now keeps 3 free and has a maximum of 5 machines.");
         assertThat(run("pool", "resize", "rstudio", "--max", "6")).isZero();
-        assertThat(output()).contains("rstudio keeps 3 free, and has 6 at most.");
+        assertThat(output()).contains("rstudio now keeps 3 free and has a maximum of 6 machines.");
         assertThat(run("pool", "resize", "rstudio", "--min-free", "9")).isEqualTo(2);
         assertThat(errors()).contains("min-free must be 0 to 6, not 9");
         assertThat(run("pool", "resize", "rstudio")).isEqualTo(2);
         assertThat(run("pool", "drain", "rstudio")).isZero();
-        assertThat(output()).contains("Nobody gets a machine of rstudio any more");
+        assertThat(output()).contains("Pool rstudio is draining and no longer assigns machines");
         assertThat(run("pool", "undrain", "rstudio")).isZero();
         server.house.pools.silent = true;
         assertThat(run("pool", "drain", "rstudio")).isEqualTo(5);
@@ -365,9 +369,9 @@ class CommandsTest {
         terminal = true;
         typed = Optional.of("n");
         assertThat(run("pool", "retire", "rstudio", "1", "--now")).isEqualTo(1);
-        assertThat(errors()).contains("Nothing was ended");
+        assertThat(errors()).contains("The machine was not terminated");
         assertThat(run("pool", "retire", "rstudio", "1")).isZero();
-        assertThat(output()).contains("It goes when it is unused");
+        assertThat(output()).contains("will be terminated once it is unused");
         assertThat(server.house
                         .pools
                         .all()
@@ -388,7 +392,7 @@ class CommandsTest {
     void the_ledger_is_a_table_or_a_file_for_spreadsheets() throws Exception {
         environment.put("CARREL_TOKEN", tokenOf("root", Scope.ADMIN));
         assertThat(run("ledger", "--by", "group")).isZero();
-        assertThat(errors()).contains("n3 didn't tell");
+        assertThat(errors()).contains("these nodes did not respond: n3");
         assertThat(output().lines().map(line -> line.split("  +"))).contains(new String[] {
             "staff", "1.5 h", "30.0 min", "0.0 min", "1.0 min", "0.0 min", "1.0 h", "2.02 GiBh", "1", "1.0 min", "0.12"
         });
@@ -448,10 +452,10 @@ class CommandsTest {
         terminal = true;
         typed = Optional.of("y");
         assertThat(run("rserve", "--end", "n1-4712")).isNotZero();
-        assertThat(errors()).contains("Nothing was ended");
+        assertThat(errors()).contains("The R process was not stopped");
         typed = Optional.of("n1-4712");
         assertThat(run("rserve", "--end", "n1-4712")).isZero();
-        assertThat(output()).contains("Ended the R of -");
+        assertThat(output()).contains("Stopped the R process of -");
         assertThat(run("rserve", "--end", "n1-4712")).isEqualTo(4);
         out.reset();
         assertThat(run("rserve", "--json")).isZero();
@@ -496,6 +500,24 @@ class CommandsTest {
         assertThat(json()).isEqualTo(n1);
         assertThat(run("nodes", "--host", "n8")).isEqualTo(4);
         assertThat(run("nodes", "--list", "--host", "n1")).isEqualTo(2);
+    }
+
+    @Test
+    void nodes_are_listed_with_their_commit_if_they_report_one() throws Exception {
+        server.house.agent.sees(reporting("n2", "0.2.0 (1a2b3c4d)"));
+        server.house.agent.sees(reporting("n3", "0.1.0-SNAPSHOT"));
+        server.house.agent.sees(silent());
+        assertThat(run("nodes")).isZero();
+        assertThat(output())
+                .containsPattern("(?m)^NODE .* VERSION$")
+                .containsPattern("(?m)^n2 .*  0\\.2\\.0 \\(1a2b3c4d\\)$")
+                .containsPattern("(?m)^n3 .*  0\\.1\\.0-SNAPSHOT$")
+                .containsPattern("(?m)^n7 .*  -$");
+        out.reset();
+        assertThat(run("nodes", "--json")).isZero();
+        assertThat(json().at("/items/1/version").asText()).isEqualTo("0.2.0");
+        assertThat(json().at("/items/1/commit").asText()).isEqualTo("1a2b3c4d");
+        assertThat(json().at("/items/2").has("commit")).isFalse();
     }
 
     @Test
@@ -582,12 +604,12 @@ class CommandsTest {
     @Test
     void a_start_shows_its_stages_and_prints_the_address_alone() throws Exception {
         CompletableFuture<Integer> starting = CompletableFuture.supplyAsync(() -> run("start", "faithful"));
-        Await.until("the session is there", () -> errors().contains("Room is reserved."));
+        Await.until("the session is there", () -> errors().contains("Reserved resources for the session."));
         SessionId id = only();
         server.house.agent.reach(id, Stage.QUEUED, 2);
-        Await.until("queued", () -> errors().contains("2 starts are ahead"));
+        Await.until("queued", () -> errors().contains("2 sessions are ahead"));
         server.house.agent.reach(id, Stage.ANSWERING, 0);
-        Await.until("answering", () -> errors().contains("waiting for its first answer"));
+        Await.until("answering", () -> errors().contains("Waiting for the app to respond"));
         server.house.agent.ready(id);
         assertThat(starting.get()).isZero();
         assertThat(output()).isEqualTo(server.url().replace("localhost", id + ".localhost") + "/\n");
@@ -615,7 +637,7 @@ class CommandsTest {
         CompletableFuture<Integer> starting =
                 CompletableFuture.supplyAsync(() -> run("start", "faithful", "--queue", "--no-wait"));
         Await.until("it is said", () -> errors().contains("your files are on n7"));
-        assertThat(errors()).contains("a copy of your files on n8").contains("carrel home restore ada");
+        assertThat(errors()).contains("A replica of your home directory is on n8").contains("carrel home restore ada");
         server.house.agent.waiting = null;
         assertThat(starting.get()).isZero();
     }
@@ -624,7 +646,7 @@ class CommandsTest {
     void a_machine_is_drained_and_undrained_by_its_name() throws Exception {
         environment.put("CARREL_TOKEN", tokenOf("admin", Scope.ADMIN));
         assertThat(run("drain", "n1")).isZero();
-        assertThat(output()).startsWith("n1 takes no new sessions.").contains("It is empty.");
+        assertThat(output()).startsWith("n1 no longer accepts new sessions.").contains("No sessions are left.");
         assertThat(server.house.agent.current().nodes().getFirst().draining()).isTrue();
         assertThat(run("undrain", "n1", "--json")).isZero();
         assertThat(server.house.agent.current().nodes().getFirst().draining()).isFalse();
@@ -651,7 +673,7 @@ class CommandsTest {
     void what_a_machine_remembers_is_set_listed_and_removed() throws Exception {
         environment.put("CARREL_TOKEN", tokenOf("admin", Scope.ADMIN));
         assertThat(run("meta", "n1")).isZero();
-        assertThat(output()).isEqualTo("n1 remembers nothing.\n");
+        assertThat(output()).isEqualTo("n1 has no metadata.\n");
         out.reset();
         assertThat(run("meta", "n1", "rack=b2", "sum=1+1=2")).isZero();
         assertThat(output()).isEqualTo("rack=b2\nsum=1+1=2\n");
@@ -666,10 +688,10 @@ class CommandsTest {
     @Test
     void a_start_that_fails_is_1_with_cause_and_last_lines() throws Exception {
         CompletableFuture<Integer> starting = CompletableFuture.supplyAsync(() -> run("start", "faithful"));
-        Await.until("the session is there", () -> errors().contains("Room is reserved."));
+        Await.until("the session is there", () -> errors().contains("Reserved resources for the session."));
         server.house.agent.end(only(), new End.Failed("it crashed", List.of("Error in library(x)")));
         assertThat(starting.get()).isEqualTo(1);
-        assertThat(errors()).contains("It didn't start: it crashed").contains("    Error in library(x)");
+        assertThat(errors()).contains("The session failed to start: it crashed").contains("    Error in library(x)");
         assertThat(output()).isEmpty();
     }
 
@@ -699,12 +721,12 @@ class CommandsTest {
     void a_script_that_does_not_say_yes_is_told_what_was_lost() {
         begin("ada", "default");
         assertThat(run("stop", "faithful")).isZero();
-        assertThat(errors()).contains("What wasn't saved in faithful of ada, begun 3 min ago, is lost.");
+        assertThat(errors()).contains("Unsaved work in ada's session faithful, started 3 min ago, is lost.");
         environment.put("CARREL_TOKEN", tokenOf("root", Scope.ADMIN));
         assertThat(run("forget", "0000000000000007", "--revoke")).isZero();
-        assertThat(errors()).contains("Who had sessions on n7 has lost them.");
+        assertThat(errors()).contains("Users have lost their sessions on n7.");
         assertThat(run("rserve", "--end", "n1-4712")).isZero();
-        assertThat(errors()).contains("had computed is lost.");
+        assertThat(errors()).containsPattern("Unsaved results in the R process of .* are lost\\.");
         begin("ada", "default");
         err.reset();
         environment.put("CARREL_TOKEN", tokenOf("ada", Scope.USE));
@@ -749,9 +771,9 @@ class CommandsTest {
         server.house.agent.sees(Members.node(2, OtherNode.State.UP, 1, Metadata.NONE));
         err.reset();
         assertThat(run("sessions")).isZero();
-        assertThat(errors()).contains(old + ": found again on n2");
+        assertThat(errors()).contains(old + ": this session is reachable again on n2");
         assertThat(run("stop", "faithful")).isEqualTo(2);
-        assertThat(errors()).contains("default on n2 (" + old + ")").contains("give the id of one");
+        assertThat(errors()).contains("default on n2 (" + old + ")").contains("Specify the session ID");
         assertThat(run("stop", old.value())).isZero();
         assertThat(run("stop", "faithful")).isZero();
     }
@@ -816,7 +838,7 @@ class CommandsTest {
                 CompletableFuture.supplyAsync(() -> run("token", "--browser", "--expires", "1h"));
         Await.until("the page's address", () -> errors().contains("&expires=3600"));
         String digest = errors().replaceFirst("(?s).*/account\\?token=([^&]+)&scopes=use&.*", "$1");
-        assertThat(errors()).contains("if it shows " + digest.substring(0, 8) + ":");
+        assertThat(errors()).contains("if the page shows the code " + digest.substring(0, 8) + ":");
         server.house.take(new UserId("ada"), Set.of(Scope.USE), Duration.ofHours(1), digest);
         assertThat(exit.get()).isZero();
         environment.put("CARREL_TOKEN", output().strip());
@@ -886,14 +908,14 @@ class CommandsTest {
         assertThat(run("sessions")).isZero();
         assertThat(errors())
                 .contains(id
-                        + " will be stopped in 60 s: nobody has used it for 2 h; keep it running with: carrel extend "
+                        + " will be stopped in 60 s: nobody has used it for 2 h. To keep the session running, run: carrel extend "
                         + id);
         assertThat(run("extend", "faithful")).isZero();
         assertThat(server.house.agent.extended()).containsExactly(new UserId("ada"));
         server.house.agent.observe(
                 id, 0, new IdleVerdict.Warn("it reaches its longest life", FakeAgent.NOW.plusSeconds(240), true));
         assertThat(run("extend", "faithful")).isEqualTo(1);
-        assertThat(errors()).contains("It can't be kept longer: it reaches its longest life. Save your work.");
+        assertThat(errors()).contains("The session cannot be extended: it reaches its longest life. Save your work.");
     }
 
     @Test
@@ -909,7 +931,7 @@ class CommandsTest {
         assertThat(run("share", "faithful", "--for", "2d")).isEqualTo(2);
         assertThat(errors()).contains("minutes: must be from 1 to 1440");
         assertThat(run("share", "faithful", "--end")).isZero();
-        assertThat(output()).contains("Nobody else can come into this session.");
+        assertThat(output()).contains("This session is not shared with anyone.");
     }
 
     // quotas
@@ -927,11 +949,11 @@ class CommandsTest {
         assertThat(errors())
                 .contains(
                         "you may have 1 session at once, and have 1; end one of them",
-                        "  " + old + "  faithful, begun ",
+                        "  " + old + "  faithful, started ",
                         "carrel start faithful --instead ID");
         assertThat(run("start", "faithful", "--name", "second", "--no-wait", "--instead", old.value()))
                 .isZero();
-        assertThat(errors()).contains("Ending faithful (" + old + ").");
+        assertThat(errors()).contains("Stopping faithful (" + old + ").");
         assertThat(server.house
                         .agent
                         .current()
@@ -960,13 +982,13 @@ class CommandsTest {
         assertThat(output())
                 .containsPattern("ada +sessions +1 +3")
                 .containsPattern("time this week +9:30 h +20:00 h +10:30 h left")
-                .containsPattern("granted by root +\\+10:00 h \\+1 +[0-9a-f]{8}, over in \\d+");
-        String grant = output().replaceAll("(?s).*\\+1 +([0-9a-f]{8}), over.*", "$1");
+                .containsPattern("granted by root +\\+10:00 h \\+1 +[0-9a-f]{8}, expires in \\d+");
+        String grant = output().replaceAll("(?s).*\\+1 +([0-9a-f]{8}), expires.*", "$1");
         server.house.used.put("ben", Duration.ofHours(11));
         out.reset();
         assertThat(run("quota", "--all")).isZero();
         assertThat(output().indexOf("ben")).as("who is limited first").isLessThan(output().indexOf("ada"));
-        assertThat(output()).contains("used up, anew in ");
+        assertThat(output()).contains("used up, resets in ");
         assertThat(run("quota", "end", "ada", grant)).isZero();
         assertThat(run("quota", "end", "ada", grant)).isEqualTo(4);
         out.reset();
@@ -981,6 +1003,13 @@ class CommandsTest {
         return ((Begun.Granted) server.house.agent.begin(key, new RequestId("r")))
                 .session()
                 .id();
+    }
+
+    private static OtherNode reporting(String name, String version) {
+        NodeName node = new NodeName(name);
+        NodeFacts facts = new NodeFacts(node, version, FakeAgent.NOW, new Capacity(Resources.NONE, 4, 1), Resources.NONE, 0, 0, 0, false, 0, 0, 0, 0, "", Metadata.NONE, List.of());
+        OtherNode.Hint hint = new OtherNode.Hint(facts, new Candidate("10.0.0.2", 7443), Map.of(), Set.of(), List.of(), 0, Map.of(), Set.of("agent"), "", FakeAgent.NOW);
+        return new OtherNode(new NodeId(name.substring(1).repeat(16)), node, "10.0.0.2:7444", OtherNode.State.UP, Optional.empty(), Optional.of(hint));
     }
 
     private static OtherNode silent() {

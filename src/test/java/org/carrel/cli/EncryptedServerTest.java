@@ -118,7 +118,7 @@ class EncryptedServerTest {
     void otherwise_it_is_said_how_to_name_it() {
         assertThat(apps(Map.of("CARREL_URL", url()))).isEqualTo(1);
         assertThat(errors())
-                .contains("doesn't know who signed the certificate of " + url(), "--ca FILE")
+                .contains("The certificate of " + url() + " is not signed by a trusted", "--ca FILE")
                 .doesNotContain("PKIX");
     }
 
@@ -126,6 +126,6 @@ class EncryptedServerTest {
     void who_writes_http_is_told_the_encrypted_address() {
         String here = "http://localhost:" + plain.getAddress().getPort();
         assertThat(apps(Map.of("CARREL_URL", here))).isEqualTo(2);
-        assertThat(errors()).contains(here + ": what answers there leads on to " + url() + "; name that address");
+        assertThat(errors()).contains(here + ": what answers there leads on to " + url() + ". Specify the new address");
     }
 }

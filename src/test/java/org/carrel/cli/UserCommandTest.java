@@ -116,7 +116,7 @@ class UserCommandTest {
         assertThat(out.toString()).startsWith("user,name,link\nben,'=Müller,http");
         assertThat(known("ben").orElseThrow().groups()).containsExactly("stats");
         assertThat(run("import", list.toString(), "--yes")).isZero();
-        assertThat(err.toString()).contains("There is nothing to do.");
+        assertThat(err.toString()).contains("There are no changes to import.");
     }
 
     @Test

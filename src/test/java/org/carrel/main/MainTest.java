@@ -8,6 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.carrel.api.ProgramVersion;
 import org.carrel.cli.CarrelCommand;
 import org.carrel.cli.CommandEnvironment;
 import org.junit.jupiter.api.Test;
@@ -17,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The whole command line, with the commands of every room.
 class MainTest {
     private static final Pattern COMMAND = Pattern.compile("(?m)^  ([a-z-]+) {2,}");
+    private static final Pattern LIST = Pattern.compile("(?m)^Commands.*:\n((?:  .*\n)+)");
 
     static String said(String... words) {
         ByteArrayOutputStream said = new ByteArrayOutputStream();
@@ -39,13 +42,44 @@ class MainTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--help", "import --help", "pool --help"})
-    void lists_of_commands_hold_whole_sentences(String words) {
-        String list = said(words.split(" ")).replaceAll("(?s).*\nCommands:\n(.*?)\n\n.*", "$1\n");
-        String[] sentences = COMMAND.splitAsStream(list).skip(1).toArray(String[]::new);
+    @ValueSource(strings = {"--help", "import --help", "pool --help", "published --help", "user --help"})
+    void lists_of_commands_hold_whole_sentences_in_the_imperative(String words) {
+        String[] sentences = COMMAND.splitAsStream(lists(said(words.split(" ")))).skip(1).toArray(String[]::new);
         assertThat(sentences)
                 .hasSizeGreaterThan(1)
-                .allMatch(sentence -> sentence.strip().endsWith("."));
+                .allMatch(sentence -> sentence.strip().endsWith("."))
+                .noneMatch(sentence -> sentence.matches("(?s)\\w+s\\b.*"));
+    }
+
+    @Test
+    void every_visible_command_is_in_exactly_one_group() {
+        String help = said("--help");
+        assertThat(LIST.matcher(help).results()).hasSize(4);
+        assertThat(help).doesNotContain("Other commands:");
+        assertThat(names(lists(help)))
+                .containsExactlyElementsOf(names(help))
+                .doesNotHaveDuplicates()
+                .contains("apps", "publish", "nodes", "up");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"inside", "simulate", "warm"})
+    void internal_commands_are_not_listed_but_exist(String command) {
+        assertThat(names(said("--help"))).doesNotContain(command);
+        assertThat(said(command, "--help")).startsWith("Usage: carrel " + command);
+    }
+
+    @Test
+    void the_version_is_shown_with_its_commit() {
+        assertThat(said("--version")).isEqualTo("carrel " + ProgramVersion.current() + "\n");
+    }
+
+    private static String lists(String help) {
+        return LIST.matcher(help).results().map(list -> list.group(1)).collect(Collectors.joining());
+    }
+
+    private static List<String> names(String text) {
+        return COMMAND.matcher(text).results().map(command -> command.group(1)).toList();
     }
 
     @Test

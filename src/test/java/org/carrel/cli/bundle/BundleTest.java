@@ -130,7 +130,7 @@ class BundleTest {
                 .containsOnlyKeys("manifest.json", "app.R", "renv.lock", "www/Q3 Umsätze.csv", "r.Rmd", "tile_cache/a");
         assertThat(Bundle.of(app, NONE).contents().leftOut())
                 .containsEntry("py/", "installed packages")
-                .containsEntry("sub/.env", "may hold secrets; use --env");
+                .containsEntry("sub/.env", "may contain secrets; use --env instead");
     }
 
     @Test
@@ -144,13 +144,13 @@ class BundleTest {
     void lock_files_name_the_packages_and_else_the_machine_does() throws Exception {
         write("app.R", "");
         assertThat(Bundle.of(app, NONE).contents().packages())
-                .containsExactly("those that the machine has, since there is no renv.lock");
+                .containsExactly("those installed on the server, because the app has no renv.lock");
         write("renv.lock", "{\"R\": {\"Version\": \"4.2.2\"}, \"Packages\": {\"shiny\": {}, \"R6\": {}}}");
-        assertThat(Bundle.of(app, NONE).contents().packages()).containsExactly("2 of R, by renv.lock");
+        assertThat(Bundle.of(app, NONE).contents().packages()).containsExactly("2 for R, from renv.lock");
         assertThat(manifest(NONE).path("platform").asText()).isEqualTo("4.2.2");
         writeAll("app.py;requirements.txt=# ours~flask~~--pre");
         assertThat(Bundle.of(app, hints("flask", null)).contents().packages())
-                .containsExactly("1 of Python, by requirements.txt");
+                .containsExactly("1 for Python, from requirements.txt");
     }
 
     @Test
@@ -170,7 +170,7 @@ class BundleTest {
                 .containsValue(manifest);
         Path outside = Files.writeString(elsewhere.resolve("key"), "");
         write("manifest.json", manifest.replace("a.js", app.relativize(outside).toString()));
-        isRefused(NONE, "/key\", which is no file in");
+        isRefused(NONE, "/key\", which was not found in");
     }
 
     @Test
@@ -183,10 +183,10 @@ class BundleTest {
         assertThat(sent(new Bundle.Hints(Optional.empty(), Optional.empty(), true)))
                 .containsEntry("key", "outside");
         Files.delete(elsewhere.resolve("key"));
-        isRefused(NONE, "which isn't there");
+        isRefused(NONE, "which does not exist");
         write(".rscignore", "key");
         Files.createSymbolicLink(app.resolve("data/up"), Path.of(".."));
-        isRefused(NONE, "data/up/ is a link to a directory that it lies in");
+        isRefused(NONE, "data/up/ is a symbolic link to one of its own parent directories");
     }
 
     @ParameterizedTest
@@ -196,6 +196,6 @@ class BundleTest {
         Bundle bundle = Bundle.of(app, NONE);
         write("app.R", then);
         assertThatThrownBy(() -> bundle.writeTo(OutputStream.nullOutputStream(), _ -> {}))
-                .hasMessageContaining("app.R changed while it was sent");
+                .hasMessageContaining("app.R changed during the upload");
     }
 }
