@@ -104,16 +104,16 @@ class BundleTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            data.csv                                          |       |          | found no app
-            index.html                                        | shiny |          | found no shiny app
-            a.Rmd;b.Rmd                                       |       |          | with a.Rmd or with b.Rmd
-            app.R                                             | java  |          | --kind is one of: shiny, plumber
-            app.R                                             |       | ../app.R | not among the files
+            data.csv                                          |       |          | No app found
+            index.html                                        | shiny |          | No shiny app found
+            a.Rmd;b.Rmd                                       |       |          | could be a.Rmd or b.Rmd
+            app.R                                             | java  |          | --kind must be one of: shiny, plumber
+            app.R                                             |       | ../app.R | not one of the files to upload
             app.R;tides.R                                     | shiny | tides.R  | needs an app.R
-            x.py                                              |       | x.py     | say it with --kind
-            app.R;renv.lock={~,                               |       |          | renv.lock:2 is no well-formed JSON
-            index.html;manifest.json={"icons":[]}             |       |          | give it another name
-            app.R;manifest.json={"metadata":{"appmode":"api"}}| shiny |          | leave out --kind
+            x.py                                              |       | x.py     | Specify the kind with --kind
+            app.R;renv.lock={~,                               |       |          | renv.lock:2 is not valid JSON
+            index.html;manifest.json={"icons":[]}             |       |          | Rename the file
+            app.R;manifest.json={"metadata":{"appmode":"api"}}| shiny |          | Omit --kind
             """)
     void what_can_not_be_told_is_asked_for(String files, String kind, String entrypoint, String words)
             throws Exception {
