@@ -113,7 +113,7 @@ final class MemberStates {
                 name,
                 time.instant().minus(Duration.ofNanos(Math.max(0, System.nanoTime() - newest.atNanos()))));
         if (hint.isEmpty() && (before == null || before.hint().isPresent()))
-            log.warn("received invalid status information from a node node={} id={}", name, id);
+            log.warn("a node sent invalid status information node={} id={}", name, id);
         read.put(id, new Read(words, newest, hint));
         return hint;
     }

@@ -59,7 +59,10 @@ final class MembershipFile {
         } catch (NoSuchFileException first) {
             return List.of();
         } catch (IOException unreadable) {
-            log.warn("could not read {}, so this node will discover its peers again cause={}", file, unreadable.toString());
+            log.warn(
+                    "could not read {}, so this node will discover its peers again cause={}",
+                    file,
+                    unreadable.toString());
             return List.of();
         }
     }

@@ -199,7 +199,8 @@ final class MembershipRun {
     /// Ends this run; the next finds the other island remembered.
     private void merge(String where, Island theirs) {
         log.info(
-                "found another part of this cluster, rejoining to merge" + " with it island={} into={} at={} reachable={}",
+                "found another part of this cluster, rejoining to merge"
+                        + " with it island={} into={} at={} reachable={}",
                 island,
                 theirs.id(),
                 where,

@@ -91,7 +91,10 @@ final class PeerDiscovery implements AutoCloseable {
                 multicast = Optional.of(open);
                 if (closed) open.close();
             } catch (IOException | RuntimeException failed) {
-                log.warn("could not start mDNS discovery address={} cause=\"{}\"", address.getHostAddress(), failed.toString());
+                log.warn(
+                        "could not start mDNS discovery address={} cause=\"{}\"",
+                        address.getHostAddress(),
+                        failed.toString());
             } finally {
                 opening = false;
             }

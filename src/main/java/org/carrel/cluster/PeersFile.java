@@ -55,7 +55,11 @@ public final class PeersFile {
     private List<Candidate> read() throws IOException {
         Lines lines = read(file);
         for (Fault fault : lines.faults())
-            log.warn("ignored an invalid line in the peers file file={} line={} cause=\"{}\"", file, fault.line(), fault.what());
+            log.warn(
+                    "ignored an invalid line in the peers file file={} line={} cause=\"{}\"",
+                    file,
+                    fault.line(),
+                    fault.what());
         return lines.candidates();
     }
 

@@ -86,7 +86,9 @@ final class PekkoCluster implements AutoCloseable {
             system = ActorSystem.create(GossipActor.behaviour(setup.id(), said, setup.changed()), name, all);
         } catch (Exception refused) { // Scala doesn't declare its checked ones: on a starved machine a TimeoutException
             throw new IOException(
-                    "could not listen for cluster membership traffic on " + setup.host() + ":" + setup.port() + ": " + root(refused), refused);
+                    "could not listen for cluster membership traffic on " + setup.host() + ":" + setup.port() + ": "
+                            + root(refused),
+                    refused);
         }
         cluster = Cluster.get(system);
         address = place(cluster.selfAddress());

@@ -38,7 +38,8 @@ final class PhiFailureDetectors implements AutoCloseable {
 
     static PhiFailureDetectors named(String id) {
         PhiFailureDetectors registry = OPEN.get(id);
-        if (registry == null) throw new IllegalStateException("registry " + id + " not found because cluster membership has stopped");
+        if (registry == null)
+            throw new IllegalStateException("registry " + id + " not found because cluster membership has stopped");
         return registry;
     }
 

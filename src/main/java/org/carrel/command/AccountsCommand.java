@@ -21,15 +21,22 @@ import picocli.CommandLine.Option;
 @Command(
         name = "accounts",
         description = {
-            "List the users who match a Linux account under `sessions.accounts`" + " but still use the uid that Carrel assigned to them earlier.",
-            "With --adopt, transfer the files of these users to their Linux accounts." + " None of these users may have a running session during the transfer."
+            "List the users who match a Linux account under `sessions.accounts`"
+                    + " but still use the uid that Carrel assigned to them earlier.",
+            "With --adopt, transfer the files of these users to their Linux accounts."
+                    + " None of these users may have a running session during the transfer."
         },
         footer = {"", "Example:", "  sudo carrel accounts", "  sudo carrel accounts --adopt"})
 public final class AccountsCommand implements Callable<Integer> {
-    @Option(names = "--config", paramLabel = "FILE", description = "Settings file (default: carrel.yaml in the standard location).")
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "Settings file (default: carrel.yaml in the standard location).")
     private Optional<Path> file = Optional.empty();
 
-    @Option(names = "--adopt", description = "Transfer each user's files to their Linux account, after asking for confirmation.")
+    @Option(
+            names = "--adopt",
+            description = "Transfer each user's files to their Linux account, after asking for confirmation.")
     private boolean adopt;
 
     @Option(names = "--yes", description = "Do not ask for confirmation.")
@@ -37,7 +44,8 @@ public final class AccountsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (!Privileges.isRoot()) throw new IOException("only root can change the owner of files; run: sudo carrel accounts");
+        if (!Privileges.isRoot())
+            throw new IOException("only root can change the owner of files; run: sudo carrel accounts");
         if (!(Configuration.here(file, Map.of(), KindRegistry.ofThisMachine().traits())
                         .load()
                 instanceof Loaded.Usable usable))
@@ -53,11 +61,13 @@ public final class AccountsCommand implements Callable<Integer> {
             System.out.println(change.home() + ": uid " + change.before() + " -> " + change.account() + " (uid "
                     + change.uid() + ")");
         if (!adopt) {
-            System.out.println("Next: run `carrel accounts --adopt` to transfer these files to the accounts listed above.");
+            System.out.println(
+                    "Next: run `carrel accounts --adopt` to transfer these files to the accounts listed above.");
             return 0;
         }
         if (!yes && !isYes(CommandEnvironment.ofThisProcess(List::of)))
-            throw new IOException("nothing was changed because the transfer was not" + " confirmed; use --yes to skip the confirmation");
+            throw new IOException("nothing was changed because the transfer was not"
+                    + " confirmed; use --yes to skip the confirmation");
         for (Change change : due) handover.make(change);
         System.out.println("Files transferred. New sessions of these users will run under their Linux accounts.");
         return 0;

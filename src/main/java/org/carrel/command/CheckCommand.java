@@ -44,7 +44,11 @@ import picocli.CommandLine.Parameters;
         description = "Check the settings without starting Carrel. The exit status is 1 if they contain an error.",
         footer = {"", "Example:", "  carrel check /etc/carrel/carrel.yaml"})
 public final class CheckCommand implements Callable<Integer> {
-    @Parameters(index = "0", arity = "0..1", paramLabel = "FILE", description = "Settings file (default: carrel.yaml in the standard location).")
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "FILE",
+            description = "Settings file (default: carrel.yaml in the standard location).")
     private @Nullable Path file;
 
     @Option(names = "--json", description = "Print the results as JSON, for editors and other programs.")
@@ -53,8 +57,8 @@ public final class CheckCommand implements Callable<Integer> {
     @Option(
             names = "--user",
             paramLabel = "NAME",
-            description =
-                    "Show the groups, apps and limits of this user instead of checking" + " the settings. The exit status is 1 if the user is not found.")
+            description = "Show the groups, apps and limits of this user instead of checking"
+                    + " the settings. The exit status is 1 if the user is not found.")
     private @Nullable String user;
 
     @Override
@@ -218,7 +222,8 @@ public final class CheckCommand implements Callable<Integer> {
     }
 
     private static Optional<String> closed(Path path, String lacks) {
-        return Optional.of(path + " is not accessible to the users that sessions run as; run: chmod o+" + lacks + " " + path);
+        return Optional.of(
+                path + " is not accessible to the users that sessions run as; run: chmod o+" + lacks + " " + path);
     }
 
     /// What isn't there is no matter of rights.

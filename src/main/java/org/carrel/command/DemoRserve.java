@@ -20,7 +20,8 @@ record DemoRserve(int port, boolean asked) {
 
     DemoRserve {
         if (port < 0 || port > LAST_PORT)
-            throw new IllegalArgumentException("--rserve-port must be between 0 (no Rserve) and " + LAST_PORT + ", not " + port);
+            throw new IllegalArgumentException(
+                    "--rserve-port must be between 0 (no Rserve) and " + LAST_PORT + ", not " + port);
     }
 
     /// @param asked by the user
@@ -39,8 +40,11 @@ record DemoRserve(int port, boolean asked) {
             probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             return this;
         } catch (IOException taken) {
-            String who = "could not open port " + port + " for Rserve (" + taken.getMessage() + "). To see which process uses the port, run: ss -ltnp 'sport = :" + port + "'";
-            if (asked) throw new StartException(who + ". Choose another port with --rserve-port PORT, or disable Rserve with --rserve-port 0");
+            String who = "could not open port " + port + " for Rserve (" + taken.getMessage()
+                    + "). To see which process uses the port, run: ss -ltnp 'sport = :" + port + "'";
+            if (asked)
+                throw new StartException(
+                        who + ". Choose another port with --rserve-port PORT, or disable Rserve with --rserve-port 0");
             say.accept(who + ". The demo continues without Rserve; choose another port with --rserve-port PORT");
             return new DemoRserve(0, false);
         }

@@ -15,8 +15,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "pool-env",
         description = {
-            "Convert the environment variables of the older RStudio pool" + " service and its proxy to settings for carrel.yaml.",
-            "Variables that cannot be converted are listed on standard" + " error, with alternatives. Keys are never printed."
+            "Convert the environment variables of the older RStudio pool"
+                    + " service and its proxy to settings for carrel.yaml.",
+            "Variables that cannot be converted are listed on standard"
+                    + " error, with alternatives. Keys are never printed."
         },
         mixinStandardHelpOptions = true,
         footer = {"", "Example:", "  carrel import pool-env service/.env proxy/.env -o carrel.yaml"})
@@ -31,7 +33,8 @@ final class ImportPoolEnvCommand implements Callable<Integer> {
             names = {"-o", "--output"},
             paramLabel = "FILE",
             description = {
-                "Write the settings to FILE, and write the first-boot script " + PoolEnv.BOOT + " to the same directory.",
+                "Write the settings to FILE, and write the first-boot script " + PoolEnv.BOOT
+                        + " to the same directory.",
                 "Existing files are never overwritten."
             })
     private @Nullable Path output;
@@ -44,7 +47,8 @@ final class ImportPoolEnvCommand implements Callable<Integer> {
         else write(pool, target.toAbsolutePath());
         pool.imported().notes().forEach(System.err::println);
         if (target == null && !pool.boot().isEmpty())
-            System.err.println("The settings refer to the script " + PoolEnv.BOOT + ". Use -o carrel.yaml to write both files.");
+            System.err.println(
+                    "The settings refer to the script " + PoolEnv.BOOT + ". Use -o carrel.yaml to write both files.");
         if (target != null) System.err.println("Next: " + ImportTarget.checkAndStart(target));
         return 0;
     }

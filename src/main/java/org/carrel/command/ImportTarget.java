@@ -27,7 +27,8 @@ final class ImportTarget {
             names = {"-o", "--output"},
             paramLabel = "FILE",
             description = {
-                "Write the settings to FILE. Imported users and their password" + " hashes go to a file named `users` in the same directory.",
+                "Write the settings to FILE. Imported users and their password"
+                        + " hashes go to a file named `users` in the same directory.",
                 "Existing files are never overwritten."
             })
     private @Nullable Path output;
@@ -40,7 +41,8 @@ final class ImportTarget {
         if (target != null) System.err.println("Next: " + next(importResult, target));
         else if (!importResult.people().isEmpty())
             System.err.println(amount(importResult.people().size(), "user")
-                    + " not printed. Use -o carrel.yaml to write users and their" + " password hashes to a file named `users` in the same directory.");
+                    + " not printed. Use -o carrel.yaml to write users and their"
+                    + " password hashes to a file named `users` in the same directory.");
     }
 
     private static String next(ImportResult importResult, Path settings) {
@@ -63,18 +65,21 @@ final class ImportTarget {
         List<String> existing =
                 files.stream().filter(Files::exists).map(Path::toString).toList();
         if (existing.isEmpty()) return;
-        List<String> moves =
-                existing.stream().map(file -> "mv " + file + " " + file + ".old").toList();
-        throw new IOException(String.join(" and ", existing) + (existing.size() == 1 ? " already exists" : " already exist")
-                + ", and the import never overwrites a file. Run `" + String.join(" && ", moves)
-                + "` and repeat the import, or choose another location with -o");
+        List<String> moves = existing.stream()
+                .map(file -> "mv " + file + " " + file + ".old")
+                .toList();
+        throw new IOException(
+                String.join(" and ", existing) + (existing.size() == 1 ? " already exists" : " already exist")
+                        + ", and the import never overwrites a file. Run `" + String.join(" && ", moves)
+                        + "` and repeat the import, or choose another location with -o");
     }
 
     private static void write(ImportResult importResult, Path settings) throws IOException {
         Path users = settings.resolveSibling("users");
         Path directory = settings.resolveSibling("");
         if (!Files.isDirectory(directory))
-            throw new IOException("the directory " + directory + " does not exist; create it, or choose another location with -o");
+            throw new IOException(
+                    "the directory " + directory + " does not exist; create it, or choose another location with -o");
         mustBeNew(importResult.people().isEmpty() ? List.of(settings) : List.of(settings, users));
         try {
             List<String> lines = lines(importResult.people());
@@ -89,7 +94,8 @@ final class ImportTarget {
                     + ".");
         } catch (FileAlreadyExistsException justNow) {
             throw new IOException(
-                    justNow.getFile() + " was created by another process during the import and was not changed", justNow);
+                    justNow.getFile() + " was created by another process during the import and was not changed",
+                    justNow);
         }
     }
 

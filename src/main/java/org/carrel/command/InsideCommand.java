@@ -26,7 +26,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "inside",
         description = {
-            "Run the agent on a pool machine. The agent assigns the" + " machine to a single user and reports who that user is.",
+            "Run the agent on a pool machine. The agent assigns the"
+                    + " machine to a single user and reports who that user is.",
             "This is an internal command, started by the machine's user data script."
         },
         footer = {
@@ -46,10 +47,18 @@ public final class InsideCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--token", required = true, paramLabel = "TOKEN", description = "Token that identifies this machine.")
+    @Option(
+            names = "--token",
+            required = true,
+            paramLabel = "TOKEN",
+            description = "Token that identifies this machine.")
     private String token = "";
 
-    @Option(names = "--key", required = true, paramLabel = "KEY", description = "Public key used to verify requests from the pool manager.")
+    @Option(
+            names = "--key",
+            required = true,
+            paramLabel = "KEY",
+            description = "Public key used to verify requests from the pool manager.")
     private String key = "";
 
     @Option(
@@ -63,12 +72,14 @@ public final class InsideCommand implements Callable<Integer> {
             names = "--port",
             paramLabel = "PORT",
             defaultValue = "8786",
-            description = "Port to listen on. In the security group, allow only" + " gateways to reach this port (default: 8786).")
+            description = "Port to listen on. In the security group, allow only"
+                    + " gateways to reach this port (default: 8786).")
     private int port;
 
     @Option(
             names = "--spot",
-            description = "Watch for EC2 spot interruption notices, and do not" + " assign the machine to a user after a notice arrives.")
+            description = "Watch for EC2 spot interruption notices, and do not"
+                    + " assign the machine to a user after a notice arrives.")
     private boolean isSpot;
 
     @Option(

@@ -42,8 +42,8 @@ public final class JoinCommand implements Callable<Integer> {
             index = "0",
             arity = "0..1",
             paramLabel = "TOKEN",
-            description =
-                    "Token printed by `carrel invite`. Omit it to be prompted," + " which keeps the token out of the process list.")
+            description = "Token printed by `carrel invite`. Omit it to be prompted,"
+                    + " which keeps the token out of the process list.")
     private @Nullable String token;
 
     @Option(
@@ -55,7 +55,8 @@ public final class JoinCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (!Privileges.isRoot())
-            throw new IOException("a cluster node must be started as root, so that sessions" + " cannot read the node's keys; run: sudo carrel join");
+            throw new IOException("a cluster node must be started as root, so that sessions"
+                    + " cannot read the node's keys; run: sudo carrel join");
         KindRegistry plugIns = KindRegistry.ofThisMachine();
         Configuration configuration = Configuration.here(Optional.ofNullable(config), Map.of(), plugIns.traits());
         return switch (configuration.loadToJoin()) {
@@ -70,20 +71,21 @@ public final class JoinCommand implements Callable<Integer> {
     private int join(Settings settings) throws IOException {
         Path key = settings.cluster().key();
         if (Files.exists(key, LinkOption.NOFOLLOW_LINKS))
-            throw new IOException("this machine already has a cluster key in " + key + "; to join another cluster, stop Carrel and move that directory elsewhere");
+            throw new IOException("this machine already has a cluster key in " + key
+                    + "; to join another cluster, stop Carrel and move that directory elsewhere");
         JoinToken invited = invited();
         Path node = Launchers.nodeDirectory(settings);
         own(node);
         Newcomer newcomer = new Newcomer(invited, node, InstantSource.system());
         ClusterName cluster = JoinCall.join(newcomer, key);
-        System.out.println(
-                "This machine is now node " + newcomer.node() + " of cluster " + cluster + ". The node's key is in " + key + ".");
+        System.out.println("This machine is now node " + newcomer.node() + " of cluster " + cluster
+                + ". The node's key is in " + key + ".");
         String only = newcomer.roles().equals(Role.ALL)
                 ? ""
                 : " --roles "
                         + newcomer.roles().stream().map(Role::word).sorted().collect(Collectors.joining(","));
-        System.out.println(
-                "Next: run `carrel up" + only + "`. Carrel finds the other nodes through the addresses in the token and through mDNS.");
+        System.out.println("Next: run `carrel up" + only
+                + "`. Carrel finds the other nodes through the addresses in the token and through mDNS.");
         return 0;
     }
 

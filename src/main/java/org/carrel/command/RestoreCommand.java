@@ -31,7 +31,8 @@ import picocli.CommandLine.Parameters;
         name = "restore",
         description = {
             "Restore a node on this machine from a file written by `carrel backup`.",
-            "The whole backup is verified first, and nothing is changed if it is" + " damaged. Existing files that differ from the backup are renamed and kept."
+            "The whole backup is verified first, and nothing is changed if it is"
+                    + " damaged. Existing files that differ from the backup are renamed and kept."
         },
         footer = {"", "Example:", "  sudo carrel restore lab.age --list", "  sudo carrel restore lab.age --node n2"})
 public final class RestoreCommand implements Callable<Integer> {
@@ -46,8 +47,8 @@ public final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--also",
             paramLabel = "NAME",
-            description =
-                    "Also restore the users' files and the usage ledger of this node, which" + " will not be replaced by a machine of its own. Can be repeated.")
+            description = "Also restore the users' files and the usage ledger of this node, which"
+                    + " will not be replaced by a machine of its own. Can be repeated.")
     private List<String> others = List.of();
 
     @Option(
@@ -76,7 +77,8 @@ public final class RestoreCommand implements Callable<Integer> {
         try (InputStream all = open(unlock)) {
             archive = Archive.check(all);
         } catch (IOException broken) {
-            throw new IOException(file + " is not a usable backup, and nothing was changed: " + broken.getMessage(), broken);
+            throw new IOException(
+                    file + " is not a usable backup, and nothing was changed: " + broken.getMessage(), broken);
         }
         if (list) {
             show(archive);
@@ -88,9 +90,11 @@ public final class RestoreCommand implements Callable<Integer> {
             also.add(new NodeName(
                     find(Optional.of(other), archive.manifest().nodes()).name()));
         NodeRestore.mustBeIdle(node);
-        String question = "Restore node " + node.name() + " on this machine from the backup of " + archive.manifest().made() + "? [y/N] ";
+        String question = "Restore node " + node.name() + " on this machine from the backup of "
+                + archive.manifest().made() + "? [y/N] ";
         if (!yes && !(environment.terminal() && isYes(environment, question)))
-            throw new IOException("nothing was restored because the restore was not" + " confirmed; use --yes to skip the confirmation");
+            throw new IOException("nothing was restored because the restore was not"
+                    + " confirmed; use --yes to skip the confirmation");
         try (NodeRestore restore = new NodeRestore(archive, node, also, KindRegistry.ofThisMachine())) {
             for (Archive.Taker taker : restore.takers())
                 try (InputStream again = open(unlock)) {
@@ -103,14 +107,19 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     private static void report(NodeRestore restore, OfNode node) {
-        System.out.println("Restored node " + node.name() + " on this machine, with the files of " + restore.homes() + " users and services.");
+        System.out.println("Restored node " + node.name() + " on this machine, with the files of " + restore.homes()
+                + " users and services.");
         if (restore.kept() > 0)
             System.out.println(
-                    restore.kept() + " home directories already existed on this machine and were not restored," + " because sessions may be using them.");
+                    restore.kept() + " home directories already existed on this machine and were not restored,"
+                            + " because sessions may be using them.");
         if (restore.replaced() > 0)
             System.out.println(
-                    restore.replaced() + " existing files were replaced. The old versions were kept with the suffix " + restore.aside() + ".");
-        System.out.println("Next: check the addresses in " + node.settings() + ", and install R and any other software that the apps need. Then start" + " Carrel with `systemctl start carrel` or with: carrel up --config " + node.settings());
+                    restore.replaced() + " existing files were replaced. The old versions were kept with the suffix "
+                            + restore.aside() + ".");
+        System.out.println("Next: check the addresses in " + node.settings()
+                + ", and install R and any other software that the apps need. Then start"
+                + " Carrel with `systemctl start carrel` or with: carrel up --config " + node.settings());
     }
 
     private Unlock unlock(CommandEnvironment environment) throws IOException {
@@ -140,7 +149,8 @@ public final class RestoreCommand implements Callable<Integer> {
         return nodes.stream()
                 .filter(node -> node.name().equals(name.get()))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("the backup has no node named " + name.get() + "; it contains: " + names));
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "the backup has no node named " + name.get() + "; it contains: " + names));
     }
 
     private static void show(Checked archive) {

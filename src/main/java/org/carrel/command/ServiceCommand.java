@@ -41,7 +41,9 @@ public final class ServiceCommand implements Runnable {
                 description = "Root directory of the system to change (default: ${DEFAULT-VALUE}).")
         private Path root = Path.of("/");
 
-        @Option(names = "--init", description = "Init system, one of: ${COMPLETION-CANDIDATES} (default: the one this machine uses).")
+        @Option(
+                names = "--init",
+                description = "Init system, one of: ${COMPLETION-CANDIDATES} (default: the one this machine uses).")
         private @Nullable Init init;
 
         @Option(names = "--force", description = "Replace or remove the service file even if Carrel did not create it.")
@@ -79,7 +81,8 @@ public final class ServiceCommand implements Runnable {
 
         void needRoot() throws IOException {
             if (!dryRun && isHere() && !Privileges.isRoot())
-                throw new IOException("only root can change the service; run the command with sudo, or preview it with --dry-run");
+                throw new IOException(
+                        "only root can change the service; run the command with sudo, or preview it with --dry-run");
         }
     }
 
@@ -88,11 +91,15 @@ public final class ServiceCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = {
                 "Install a systemd unit or init script that starts Carrel at boot.",
-                "Sessions keep running when Carrel stops, crashes or is upgraded. A" + " service file that Carrel did not create is not overwritten."
+                "Sessions keep running when Carrel stops, crashes or is upgraded. A"
+                        + " service file that Carrel did not create is not overwritten."
             },
             footer = {"", "Example:", "  sudo carrel service install --config /etc/carrel/carrel.yaml"})
     static final class Install implements Callable<Integer> {
-        @Option(names = "--config", paramLabel = "FILE", description = "Settings file (default: carrel.yaml in the standard location).")
+        @Option(
+                names = "--config",
+                paramLabel = "FILE",
+                description = "Settings file (default: carrel.yaml in the standard location).")
         private @Nullable Path config;
 
         @Option(names = "--print", description = "Print the service file instead of installing it.")
@@ -113,7 +120,8 @@ public final class ServiceCommand implements Runnable {
             switch (place.file().write(text, place.force, !place.dryRun)) {
                 case WRITTEN -> place.say("wrote", "write");
                 case REPLACED -> place.say("replaced", "replace");
-                case AS_IT_WAS, REMOVED, NOT_THERE -> place.say("nothing to do, already installed:", "keep the existing");
+                case AS_IT_WAS, REMOVED, NOT_THERE ->
+                    place.say("nothing to do, already installed:", "keep the existing");
             }
             System.out.println("Next: " + next());
             return 0;
@@ -126,14 +134,17 @@ public final class ServiceCommand implements Runnable {
                     here
                             ? "systemctl daemon-reload && systemctl enable --now carrel"
                             : "systemctl --root=" + place.root + " enable carrel";
-                case lsb -> "update-rc.d carrel defaults" + (here ? " && service carrel start" : " (run this inside the target system)");
+                case lsb ->
+                    "update-rc.d carrel defaults"
+                            + (here ? " && service carrel start" : " (run this inside the target system)");
             };
         }
 
         private ServiceUnit unit() throws IOException {
             String program = System.getProperty("carrel.program");
             if (program == null)
-                throw new IOException("the service needs the path of the `carrel` script; run this" + " command through the script: ./carrel service install");
+                throw new IOException("the service needs the path of the `carrel` script; run this"
+                        + " command through the script: ./carrel service install");
             return new ServiceUnit(
                     Path.of(program),
                     Optional.ofNullable(config)
@@ -147,7 +158,8 @@ public final class ServiceCommand implements Runnable {
     @Command(
             name = "uninstall",
             mixinStandardHelpOptions = true,
-            description = "Remove the service file created by `carrel service" + " install`. If Carrel is running, it keeps running.",
+            description = "Remove the service file created by `carrel service"
+                    + " install`. If Carrel is running, it keeps running.",
             footer = {"", "Example:", "  sudo carrel service uninstall"})
     static final class Uninstall implements Callable<Integer> {
         @Mixin
@@ -158,14 +170,16 @@ public final class ServiceCommand implements Runnable {
             place.needRoot();
             switch (place.file().remove(place.force, !place.dryRun)) {
                 case REMOVED -> place.say("removed", "remove");
-                case NOT_THERE, AS_IT_WAS, WRITTEN, REPLACED -> place.say("nothing to do, file not found:", "do nothing, file not found:");
+                case NOT_THERE, AS_IT_WAS, WRITTEN, REPLACED ->
+                    place.say("nothing to do, file not found:", "do nothing, file not found:");
             }
             boolean linked = Files.isSymbolicLink(place.wanted());
             if (place.init() == Init.systemd && linked && !place.dryRun) Files.delete(place.wanted());
             System.out.println(
                     switch (place.init()) {
                         case systemd ->
-                            "Next: run `systemctl daemon-reload`. To stop Carrel as well," + " run `systemctl stop carrel`; sessions keep running.";
+                            "Next: run `systemctl daemon-reload`. To stop Carrel as well,"
+                                    + " run `systemctl stop carrel`; sessions keep running.";
                         case lsb -> "Next: update-rc.d carrel remove";
                     });
             return 0;

@@ -55,6 +55,7 @@ record ServiceFile(Path path, String modes) {
     }
 
     private IOException foreign(String what) {
-        return new IOException(path + " was not created by `carrel service install` and was left" + " unchanged; review the file, then use --force to " + what + " it");
+        return new IOException(path + " was not created by `carrel service install` and was left"
+                + " unchanged; review the file, then use --force to " + what + " it");
     }
 }

@@ -14,33 +14,41 @@ import picocli.CommandLine.Option;
 /// that decide are those of the running program.
 @Command(
         name = "simulate",
-        description =
-                "Simulate clusters and machine pools under failures, and report any" + " violated invariant. The failures include machine crashes, network" + " outages, duplicate requests and cloud provider errors.",
+        description = "Simulate clusters and machine pools under failures, and report any"
+                + " violated invariant. The failures include machine crashes, network"
+                + " outages, duplicate requests and cloud provider errors.",
         footer = {"", "Example:", "  carrel simulate --pools 2000 --seeds 0"})
 public final class SimulateCommand implements Callable<Integer> {
-    @Option(names = "--seeds", defaultValue = "200", description = "Number of clusters to simulate, for 100 simulated seconds each (default: 200).")
+    @Option(
+            names = "--seeds",
+            defaultValue = "200",
+            description = "Number of clusters to simulate, for 100 simulated seconds each (default: 200).")
     private int seeds;
 
     @Option(
             names = "--pools",
             defaultValue = "200",
-            description = "Number of pools to simulate, for 50 simulated minutes each;" + " most have two concurrent managers (default: 200).")
+            description = "Number of pools to simulate, for 50 simulated minutes each;"
+                    + " most have two concurrent managers (default: 200).")
     private int pools;
 
     @Option(
             names = "--hours",
             defaultValue = "0",
-            description =
-                    "Run for this many simulated hours instead of a fixed number" + " of runs. 500 hours take about ten minutes on 2 cores.")
+            description = "Run for this many simulated hours instead of a fixed number"
+                    + " of runs. 500 hours take about ten minutes on 2 cores.")
     private double hours;
 
-    @Option(names = "--first", defaultValue = "1", description = "First random seed. The same seed always produces the same run.")
+    @Option(
+            names = "--first",
+            defaultValue = "1",
+            description = "First random seed. The same seed always produces the same run.")
     private long first;
 
     @Option(
             names = "--table",
-            description =
-                    "Print tables that compare placement strategies, service" + " wait times and strategies for warm machines.")
+            description = "Print tables that compare placement strategies, service"
+                    + " wait times and strategies for warm machines.")
     private boolean table;
 
     @Override

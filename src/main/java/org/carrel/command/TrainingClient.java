@@ -57,7 +57,8 @@ final class TrainingClient {
                             + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n");
             String head = head(in);
             if (!head.startsWith("HTTP/1.1 101 "))
-                throw new IOException("the WebSocket handshake failed: " + head.lines().findFirst());
+                throw new IOException(
+                        "the WebSocket handshake failed: " + head.lines().findFirst());
             OutputStream out = socket.getOutputStream();
             for (int i = 0; i < REQUESTS; i++) {
                 out.write(SAY_HELLO);

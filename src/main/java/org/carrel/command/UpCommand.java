@@ -36,14 +36,17 @@ public final class UpCommand implements Callable<Integer> {
     @Option(names = "--name", paramLabel = "NAME", description = "Name of this node.")
     private @Nullable String name;
 
-    @Option(names = "--listen", paramLabel = "ADDRESS:PORT", description = "Address and port to listen on (default: 127.0.0.1:8080).")
+    @Option(
+            names = "--listen",
+            paramLabel = "ADDRESS:PORT",
+            description = "Address and port to listen on (default: 127.0.0.1:8080).")
     private @Nullable String listen;
 
     @Option(
             names = "--roles",
             paramLabel = "ROLES",
-            description =
-                    "Roles of this node: agent (runs sessions), gateway" + " (serves users), or agent,gateway (the default).")
+            description = "Roles of this node: agent (runs sessions), gateway"
+                    + " (serves users), or agent,gateway (the default).")
     private @Nullable String roles;
 
     @Option(
@@ -103,7 +106,8 @@ public final class UpCommand implements Callable<Integer> {
                 TakeOver from = wanted.ask(settings);
                 StartupChecks.look(
                         settings,
-                        new StartupChecks.Words("`state-directory` in " + configuration.path(), "--listen ADDRESS:PORT"),
+                        new StartupChecks.Words(
+                                "`state-directory` in " + configuration.path(), "--listen ADDRESS:PORT"),
                         from.listeners());
                 StartupChecks.users(settings.usersFile());
                 ServerProcess.Manner manner =

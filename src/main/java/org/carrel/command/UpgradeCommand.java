@@ -32,7 +32,8 @@ import picocli.CommandLine.Option;
         name = "upgrade",
         description = {
             "Replace the running Carrel with this version, without disconnecting users.",
-            "The old process hands over its ports and connections, finishes the requests in" + " progress, and exits. If the new process cannot start, the old process keeps running."
+            "The old process hands over its ports and connections, finishes the requests in"
+                    + " progress, and exits. If the new process cannot start, the old process keeps running."
         },
         footer = {"", "Example:", "  carrel upgrade --config /etc/carrel/carrel.yaml"})
 public final class UpgradeCommand implements Callable<Integer> {
@@ -58,7 +59,8 @@ public final class UpgradeCommand implements Callable<Integer> {
         } catch (IOException | RuntimeException failed) {
             throw StartException.of(failed);
         }
-        throw new StartException("no running Carrel was found (checked " + looked() + "). Specify its location with --config FILE or" + " --state DIR, or start Carrel with `carrel up`");
+        throw new StartException("no running Carrel was found (checked " + looked()
+                + "). Specify its location with --config FILE or" + " --state DIR, or start Carrel with `carrel up`");
     }
 
     private List<Path> sockets() {
@@ -103,7 +105,8 @@ public final class UpgradeCommand implements Callable<Integer> {
     private static int upgrade(Me running) throws IOException, StartException, InterruptedException {
         int uid = Privileges.uid();
         if (uid != running.uid())
-            throw new StartException("Carrel (process " + running.pid() + ") was started by uid " + running.uid() + "; run the upgrade as that user, not as uid " + uid);
+            throw new StartException("Carrel (process " + running.pid() + ") was started by uid " + running.uid()
+                    + "; run the upgrade as that user, not as uid " + uid);
         TakeOver.say("process " + running.pid() + " is running version " + running.version() + "; starting version "
                 + ProgramVersion.current());
         Process started = start(running);
@@ -121,7 +124,8 @@ public final class UpgradeCommand implements Callable<Integer> {
         throw new StartException("the new process exited with status " + status + "; the old process "
                 + (ProcessHandle.of(running.pid()).isPresent()
                         ? running.pid() + " is still running"
-                        : running.pid() + " has also exited. Start Carrel again with: carrel " + String.join(" ", running.words())));
+                        : running.pid() + " has also exited. Start Carrel again with: carrel "
+                                + String.join(" ", running.words())));
     }
 
     /// Detached: in a session of its own, so that the end of this terminal isn't its end.

@@ -68,7 +68,8 @@ final class UserCheck {
                         case Told.Somebody somebody -> {
                             return known(text + told(provider, somebody, registered));
                         }
-                        case Told.Untold(var why) -> text.append(provider.id() + " could not look up the user: " + why + "\n");
+                        case Told.Untold(var why) ->
+                            text.append(provider.id() + " could not look up the user: " + why + "\n");
                         case Told.Nobody() -> text.append(provider.id() + " has no user with this name\n");
                     }
                 }
@@ -96,7 +97,8 @@ final class UserCheck {
 
     private String remembered(RegisteredUser user) throws InterruptedException {
         String origin = user.subject()
-                .map(it -> " has signed in through " + it.provider() + " (" + it.id() + "); last known details from that provider:\n")
+                .map(it -> " has signed in through " + it.provider() + " (" + it.id()
+                        + "); last known details from that provider:\n")
                 .orElse(" was added by an administrator\n");
         return user.user()
                 + origin
@@ -110,7 +112,10 @@ final class UserCheck {
         Claims claims = somebody.claims();
         Set<String> theirs = new TreeSet<>(claims.groups().orElse(Set.of()));
         Set<String> ours = provider.groups().ours(theirs);
-        String name = provider.id() + " has the user " + claims.username() + " (" + claims.subject().id() + ")\n" + closed(somebody.closed()) + "  groups at the provider: " + listed(theirs) + "\n  groups accepted by sign-in.providers." + provider.id() + ".groups: " + listed(ours) + "\n";
+        String name = provider.id() + " has the user " + claims.username() + " ("
+                + claims.subject().id() + ")\n" + closed(somebody.closed()) + "  groups at the provider: "
+                + listed(theirs) + "\n  groups accepted by sign-in.providers." + provider.id() + ".groups: "
+                + listed(ours) + "\n";
         for (RegisteredUser before : registered)
             if (before.subject().equals(Optional.of(claims.subject()))) {
                 RegisteredUser now = claims.groups().isEmpty()
@@ -121,7 +126,8 @@ final class UserCheck {
             }
         Optional<UserId> user = Transliteration.userId(claims.username(), claims.subject());
         return user.isPresent()
-                ? name + "  user name in Carrel after the first sign-in: " + user.get() + "\n" + outlook(user.get(), ours)
+                ? name + "  user name in Carrel after the first sign-in: " + user.get() + "\n"
+                        + outlook(user.get(), ours)
                 : name + "  this name cannot be used as a user name in Carrel\n";
     }
 
@@ -145,7 +151,9 @@ final class UserCheck {
                 .filter(rule -> groups.contains(rule.getKey()))
                 .map(rule -> rule.getKey() + " (" + Check.words(rule.getValue()) + ")")
                 .collect(Collectors.toCollection(TreeSet::new));
-        return "  groups: " + listed(groups) + "\n  apps: " + listed(open) + "\n  group limits: " + listed(rules) + "\n  Linux account on this node: " + ProcessLauncher.account(Launchers.directories(settings), user) + "\n" + accountsElsewhere(user);
+        return "  groups: " + listed(groups) + "\n  apps: " + listed(open) + "\n  group limits: " + listed(rules)
+                + "\n  Linux account on this node: " + ProcessLauncher.account(Launchers.directories(settings), user)
+                + "\n" + accountsElsewhere(user);
     }
 
     /// Only a Carrel that runs here can ask the other machines.
@@ -157,7 +165,8 @@ final class UserCheck {
                     .list(ApiWords.USERS + "/" + user + "/accounts", MachineAccountInfo.class)
                     .stream()
                     .filter(it -> !it.node().equals(settings.node().name().value()))
-                    .map(it -> ("  Linux account on " + it.node() + ": " + it.account()).replaceAll("\\p{Cc}", "?") + "\n")
+                    .map(it ->
+                            ("  Linux account on " + it.node() + ": " + it.account()).replaceAll("\\p{Cc}", "?") + "\n")
                     .collect(Collectors.joining());
         } catch (IOException silent) {
             return "  Linux accounts on other nodes: unknown, because Carrel is not responding on this node\n";

@@ -66,7 +66,10 @@ public final class WarmCommand implements Callable<Integer> {
 
     private final Supplier<Map<String, Supplier<Object>>> commands;
 
-    @Option(names = "--starter", paramLabel = "FILE", description = "Create the startup cache for the privileged starter instead.")
+    @Option(
+            names = "--starter",
+            paramLabel = "FILE",
+            description = "Create the startup cache for the privileged starter instead.")
     private @Nullable Path starter;
 
     /// @param commands that this program has besides those of the command line

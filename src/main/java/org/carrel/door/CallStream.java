@@ -61,7 +61,11 @@ final class CallStream extends SimpleChannelInboundHandler<FullHttpRequest> {
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         } catch (IOException unable) {
-            log.warn("could not complete a call from another node peer={} path={} cause=\"{}\"", peer.node(), path, unable.getMessage());
+            log.warn(
+                    "could not complete a call from another node peer={} path={} cause=\"{}\"",
+                    peer.node(),
+                    path,
+                    unable.getMessage());
             answer(context, HttpResponseStatus.SERVICE_UNAVAILABLE, text(String.valueOf(unable.getMessage())));
         } catch (RuntimeException broken) {
             log.error("internal error in a call from another node peer={} path={}", peer.node(), path, broken);

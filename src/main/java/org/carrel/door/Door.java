@@ -135,8 +135,8 @@ public final class Door implements AutoCloseable {
         var bound = (listening.isPresent() ? bootstrap.register() : bootstrap.bind(address)).awaitUninterruptibly();
         if (!bound.isSuccess()) {
             group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
-            throw new IOException(
-                    "could not open the peer port on " + address + ": " + bound.cause().getMessage());
+            throw new IOException("could not open the peer port on " + address + ": "
+                    + bound.cause().getMessage());
         }
         listener = bound.channel();
         group.next().scheduleAtFixedRate(this::tick, 1, 1, TimeUnit.SECONDS);

@@ -28,7 +28,8 @@ final class Guard {
     Optional<String> objection(Peer peer, String what, Set<Role> asks) {
         if (peer.hasAny(asks)) return Optional.empty();
         counts.turnedAway(Turned.ROLE);
-        String why = what + " requires the role " + Role.words(asks) + ", but the calling node's certificate only grants " + Role.words(peer.roles());
+        String why = what + " requires the role " + Role.words(asks)
+                + ", but the calling node's certificate only grants " + Role.words(peer.roles());
         if (logged.size() < LOGGED_MOST && logged.add(peer.node()))
             log.warn("rejected a call that the node's roles do not allow peer={} why=\"{}\"", peer.node(), why);
         return Optional.of(why);

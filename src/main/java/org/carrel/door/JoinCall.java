@@ -38,7 +38,8 @@ public final class JoinCall {
                 last = new IOException(unheard(door, unheard), unheard);
                 continue;
             }
-            if (answer.refused() != null) throw new IOException(door + " rejected the request to join: " + clean(answer.refused()));
+            if (answer.refused() != null)
+                throw new IOException(door + " rejected the request to join: " + clean(answer.refused()));
             return settle(newcomer, answer, keyDirectory);
         }
         throw last;
@@ -101,7 +102,8 @@ public final class JoinCall {
         boolean shaken = why instanceof SSLHandshakeException;
         return door
                 + (shaken
-                        ? " did not accept this machine's invitation, or" + " belongs to a different cluster than the token ("
+                        ? " did not accept this machine's invitation, or"
+                                + " belongs to a different cluster than the token ("
                         : " could not be reached (")
                 + clean(String.valueOf(why.getMessage()))
                 + (shaken

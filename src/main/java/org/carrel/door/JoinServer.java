@@ -152,7 +152,9 @@ public final class JoinServer {
     private static String sentence(Invitations.Answer why) {
         return switch (why) {
             case GOOD -> "";
-            case UNKNOWN -> "this node does not recognize the token (tokens are lost when a" + " node restarts); create a new token with `carrel invite`";
+            case UNKNOWN ->
+                "this node does not recognize the token (tokens are lost when a"
+                        + " node restarts); create a new token with `carrel invite`";
             case USED -> "the token has already been used; create a new token with `carrel invite`";
             case OLD -> "the token has expired; create a new token with `carrel invite`";
         };

@@ -15,7 +15,8 @@ final class JoinWords {
     /// @param request DER in Base64
     record Join(String id, String secret, String node, String request) {
         Join {
-            Require.require(Stream.of(id, secret, node, request).noneMatch(Objects::isNull), "a required field is missing");
+            Require.require(
+                    Stream.of(id, secret, node, request).noneMatch(Objects::isNull), "a required field is missing");
         }
     }
 

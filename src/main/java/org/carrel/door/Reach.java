@@ -60,11 +60,12 @@ public final class Reach implements AutoCloseable {
             Open open, Optional<SocketOwner> owner, Optional<FrontClient> client, ChannelHandler handler) {
         return switch (open.carrier()) {
             case Carrier.Near(Endpoint endpoint) -> near(endpoint, open, owner, client, handler);
-            case Carrier.Rented _ -> loop.newFailedFuture(new IOException("a TCP front cannot connect to pool machines"));
+            case Carrier.Rented _ ->
+                loop.newFailedFuture(new IOException("a TCP front cannot connect to pool machines"));
             case Carrier.Far(SocketAddress door, AccessRequest accessRequest) ->
                 far.map(it -> it.open(door, Preface.of(accessRequest).of(client), patience, handler))
-                        .orElseGet(() ->
-                                loop.newFailedFuture(new IOException("the session runs on another node, but this node has no cluster key")));
+                        .orElseGet(() -> loop.newFailedFuture(
+                                new IOException("the session runs on another node, but this node has no cluster key")));
         };
     }
 

@@ -89,7 +89,10 @@ public final class RemoteConnections {
             stream.writeAndFlush(bytes);
             ScheduledFuture<?> late = stream.eventLoop()
                     .schedule(
-                            () -> fail(stream, new IOException("the node did not respond to the stream header within " + patience)),
+                            () -> fail(
+                                    stream,
+                                    new IOException(
+                                            "the node did not respond to the stream header within " + patience)),
                             patience.toMillis(),
                             TimeUnit.MILLISECONDS);
             opened.addListener(done -> {

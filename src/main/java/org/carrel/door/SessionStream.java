@@ -128,7 +128,11 @@ final class SessionStream extends ChannelInboundHandlerAdapter {
             } catch (InterruptedException closing) {
                 Thread.currentThread().interrupt();
             } catch (RuntimeException broken) {
-                log.error("could not check access to a session session={} peer={}", preface.session(), peer.node(), broken);
+                log.error(
+                        "could not check access to a session session={} peer={}",
+                        preface.session(),
+                        peer.node(),
+                        broken);
                 later(context, Status.BROKEN);
             }
         });
@@ -202,7 +206,10 @@ final class SessionStream extends ChannelInboundHandlerAdapter {
 
                     @Override
                     public void foreign(String who) {
-                        log.warn("refused to connect to a session socket that belongs to another user session={} peer=\"{}\"", preface.session(), who);
+                        log.warn(
+                                "refused to connect to a session socket that belongs to another user session={} peer=\"{}\"",
+                                preface.session(),
+                                who);
                         refuse(context, Status.FOREIGN, Turned.WORKLOAD);
                     }
 

@@ -176,7 +176,8 @@ final class HelloConnection {
     }
 
     private void skipBody(Map<String, String> headers) throws IOException {
-        if (headers.containsKey("transfer-encoding")) throw new ProtocolException("this app does not accept chunked request bodies");
+        if (headers.containsKey("transfer-encoding"))
+            throw new ProtocolException("this app does not accept chunked request bodies");
         long length = Long.parseLong(headers.getOrDefault("content-length", "0"));
         if (length < 0 || length > MAX_BODY) throw new ProtocolException("body too long");
         in.skipNBytes(length);

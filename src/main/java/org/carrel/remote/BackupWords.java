@@ -23,11 +23,12 @@ final class BackupWords {
         }
 
         BackupDesk.Content content() {
-            if (parts.size() > BackupDesk.PARTS_MOST) throw new IllegalArgumentException("the backup has too many parts");
+            if (parts.size() > BackupDesk.PARTS_MOST)
+                throw new IllegalArgumentException("the backup has too many parts");
             // they become names in an archive
             for (String part : parts)
                 if (!part.matches("[a-z0-9_.@-]{1,80}(/[a-z0-9_.@-]{1,80})?"))
-                    throw new IllegalArgumentException("invalid name of a backup part");
+                    throw new IllegalArgumentException("a backup part has an invalid name");
             return new BackupDesk.Content(version, settings, state, sharedHomes, parts);
         }
     }
@@ -76,7 +77,8 @@ final class BackupWords {
         }
 
         BackupDesk.Piece piece() {
-            if (bytes.length > BackupDesk.PIECE) throw new IllegalArgumentException("a backup chunk exceeds the size limit");
+            if (bytes.length > BackupDesk.PIECE)
+                throw new IllegalArgumentException("a backup chunk exceeds the size limit");
             return new BackupDesk.Piece(bytes, last, sum, missing);
         }
     }

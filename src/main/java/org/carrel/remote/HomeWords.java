@@ -33,7 +33,8 @@ final class HomeWords {
         }
 
         HomeLocations book() {
-            if (homes.size() > HomeLocations.MOST) throw new IllegalArgumentException("too many home directories in one message");
+            if (homes.size() > HomeLocations.MOST)
+                throw new IllegalArgumentException("too many home directories in one message");
             Map<Owner, HomeLocations.Entry> entries = new HashMap<>();
             for (Line line : homes) entries.put(Owner.parse(line.user()), line.entry());
             return new HomeLocations(entries);

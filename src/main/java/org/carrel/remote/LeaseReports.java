@@ -58,7 +58,11 @@ final class LeaseReports implements AutoCloseable {
                     failing = false;
                 } catch (IOException | IllegalArgumentException unreached) {
                     byDoor.getOrDefault(door, Set.of()).removeIf(FarLease::isForgotten);
-                    if (!failing) log.warn("could not report session activity to a node door={} cause=\"{}\"", door, unreached.getMessage());
+                    if (!failing)
+                        log.warn(
+                                "could not report session activity to a node door={} cause=\"{}\"",
+                                door,
+                                unreached.getMessage());
                     failing = true;
                 }
             }

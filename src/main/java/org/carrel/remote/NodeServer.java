@@ -255,7 +255,8 @@ public final class NodeServer implements Calls, AutoCloseable {
     }
 
     Admitted admit(Peer peer, Words.Admit asked) throws InterruptedException {
-        if (asked.groups().size() > GROUPS_MOST) throw new IllegalArgumentException("too many groups");
+        if (asked.groups().size() > GROUPS_MOST)
+            throw new IllegalArgumentException("the request lists too many groups");
         Principal by = new Principal(Owner.parse(asked.user()), Set.copyOf(asked.groups()), Set.of(Scope.USE));
         Traffic kind = Traffic.valueOf(asked.kind().toUpperCase(Locale.ROOT));
         return switch (parts.admission().admit(new AccessRequest(new SessionId(asked.session()), by, kind))) {
@@ -387,13 +388,18 @@ public final class NodeServer implements Calls, AutoCloseable {
     /// A node speaks for itself only.
     ClaimInfo claim(Peer peer, ClaimInfo said) {
         MembershipClaim asker = said.claim();
-        if (!asker.node().equals(peer.node())) throw new IllegalArgumentException("the membership information belongs to a different node than the caller");
+        if (!asker.node().equals(peer.node()))
+            throw new IllegalArgumentException(
+                    "the membership information belongs to a different node than the caller");
         return ClaimInfo.of(claims.answer(asker));
     }
 
     /// Only for itself: whose certificate it becomes is who asks.
     Words.Renewed renew(Peer peer, Words.Renew asked) throws IOException {
-        Issuer signs = parts.trust().issuer().orElseThrow(() -> new IllegalArgumentException("this node cannot sign certificates because it does not have the cluster's private key"));
+        Issuer signs = parts.trust()
+                .issuer()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "this node cannot sign certificates because it does not have the cluster's private key"));
         Set<Role> roles = asked.roles() == null ? peer.roles() : roles(asked.roles());
         byte[] signed = signs.renew(peer, roles, Base64.getDecoder().decode(asked.request()));
         log.info("renewed a node's certificate peer={} roles=\"{}\"", peer.node(), Role.words(roles));

@@ -29,8 +29,8 @@ final class PlaceWords {
     /// longest a name of a request or an asker may be
     private static final int NAME_MOST = 200;
 
-    private static final String KNOWS_NO_CHOICES =
-            "the server runs an older version of Carrel that does not" + " support the selected options; upgrade that server";
+    private static final String KNOWS_NO_CHOICES = "the server runs an older version of Carrel that does not"
+            + " support the selected options; upgrade that server";
 
     private PlaceWords() {}
 
@@ -410,8 +410,10 @@ final class PlaceWords {
                         report.warm(),
                         report.obstacle().orElse(null),
                         true);
-            case NodeAnswer.Now now -> throw new IllegalStateException("unexpected response to a placement request: " + now);
-            case NodeAnswer.Nothing nothing -> throw new IllegalStateException("unexpected response to a placement request");
+            case NodeAnswer.Now now ->
+                throw new IllegalStateException("unexpected response to a placement request: " + now);
+            case NodeAnswer.Nothing nothing ->
+                throw new IllegalStateException("unexpected response to a placement request");
         };
     }
 

@@ -24,7 +24,8 @@ final class QuotaWords {
             implements PlaceWords.Call {
         @Override
         public PlacementCall call() {
-            if (Wire.must(limits, "limits").size() > LIMITS_MOST) throw new IllegalArgumentException("too many limits");
+            if (Wire.must(limits, "limits").size() > LIMITS_MOST)
+                throw new IllegalArgumentException("the request lists too many limits");
             return new PlacementCall.ForQuota(new QuotaCall.Ask(
                     PlaceWords.keyOf(key),
                     PlaceWords.name(once),

@@ -40,7 +40,7 @@ final class RemoteLeases implements AutoCloseable {
         sweep();
         if (held.size() >= MOST) {
             lease.close();
-            throw new IllegalArgumentException("too many leases");
+            throw new IllegalArgumentException("the request lists too many leases");
         }
         byte[] bytes = new byte[12];
         random.nextBytes(bytes);

@@ -37,7 +37,8 @@ public final class RemoteRenewal implements Trust.Renewal {
             } catch (IOException elsewhere) {
                 last = elsewhere;
             } catch (IllegalArgumentException nonsense) {
-                last = new IOException("invalid response to the certificate renewal request: " + nonsense.getMessage(), nonsense);
+                last = new IOException(
+                        "invalid response to the certificate renewal request: " + nonsense.getMessage(), nonsense);
             }
         }
         throw last;

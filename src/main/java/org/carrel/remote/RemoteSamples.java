@@ -82,7 +82,9 @@ final class RemoteSamples {
             case "keep" -> new IdleVerdict.Keep(words.reason(), stopsAt, anyway);
             case "warn" -> new IdleVerdict.Warn(words.reason(), stopsAt, anyway);
             case "stop" -> new IdleVerdict.Stop(words.reason());
-            default -> throw new IllegalArgumentException("the node sent a verdict that this version of Carrel does not recognize");
+            default ->
+                throw new IllegalArgumentException(
+                        "the node sent a verdict that this version of Carrel does not recognize");
         };
     }
 

@@ -71,7 +71,7 @@ final class ReplicaWords {
 
         ReplicaDesk.Kept kept() {
             if (Math.max(replicas.size(), Math.max(restored.size(), returned.size())) > HomeLocations.MOST)
-                throw new IllegalArgumentException("too many replicas");
+                throw new IllegalArgumentException("the message lists too many replicas");
             return new ReplicaDesk.Kept(
                     replicas.stream().map(Replica::replica).toList(),
                     restored.stream().map(Replica::replica).toList(),
@@ -143,7 +143,8 @@ final class ReplicaWords {
 
         Answer<ReplicaDesk.Replica> answer() {
             return replica == null
-                    ? new Answer.Refused<>(refused == null ? "the node refused the request without giving a reason" : refused)
+                    ? new Answer.Refused<>(
+                            refused == null ? "the node refused the request without giving a reason" : refused)
                     : new Answer.Done<>(replica.replica());
         }
     }

@@ -57,7 +57,8 @@ final class UsageWords {
             Wire.must(from, "from");
             Wire.must(until, "until");
             Wire.must(told, "told");
-            if (told.size() > Node.RUNS_MOST) throw new IllegalArgumentException("too many usage records in one message");
+            if (told.size() > Node.RUNS_MOST)
+                throw new IllegalArgumentException("too many usage records in one message");
         }
     }
 

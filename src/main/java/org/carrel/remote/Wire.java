@@ -154,7 +154,9 @@ final class Wire {
                         must(words.until(), "until"),
                         end(must(words.end(), "end")));
             case "ended" -> new Ended(end(must(words.end(), "end")), must(words.until(), "until"));
-            default -> throw new IllegalArgumentException("the session has a state that this version of Carrel does not recognize");
+            default ->
+                throw new IllegalArgumentException(
+                        "the session has a state that this version of Carrel does not recognize");
         };
     }
 
@@ -235,7 +237,8 @@ final class Wire {
         try {
             return Json.readAnswer(body, type);
         } catch (IOException senseless) {
-            throw new IllegalArgumentException("the message does not have the format that this call expects", senseless);
+            throw new IllegalArgumentException(
+                    "the message does not have the format that this call expects", senseless);
         }
     }
 

@@ -15,7 +15,8 @@ import org.carrel.trust.Trust;
 /// Shuts machines out of the cluster, where its private key is. A node that is alone knows no other.
 final class ClusterShutOuts implements ShutOuts {
     private static final Answer NO_KEY =
-            new Answer.Impossible("this node joined with a token and does not have the cluster's" + " private key; run the command on a node that has the key");
+            new Answer.Impossible("this node joined with a token and does not have the cluster's"
+                    + " private key; run the command on a node that has the key");
 
     private final Optional<Trust> trust;
     private final Views members;
@@ -44,7 +45,8 @@ final class ClusterShutOuts implements ShutOuts {
                 .findFirst();
         Optional<NodeId> id = member.map(OtherNode::id).or(() -> id(node));
         if (id.isEmpty() || trust.isEmpty()) return new Answer.Unknown();
-        if (id.get().equals(trust.get().node())) return new Answer.Impossible("a node cannot revoke itself; run the command on another node");
+        if (id.get().equals(trust.get().node()))
+            return new Answer.Impossible("a node cannot revoke itself; run the command on another node");
         String name = member.map(other -> other.name().value()).orElse(node);
         return say(id.get(), name, true);
     }

@@ -132,7 +132,10 @@ final class ClusterSide implements AutoCloseable {
     static Optional<ClusterKey> key(Settings settings) throws IOException {
         if (!Files.exists(settings.cluster().key())) return Optional.empty();
         if (!Privileges.isRoot())
-            throw new IOException("a cluster node must be started as root, because sessions would otherwise" + " run as the same user as Carrel and could read the cluster key " + settings.cluster().key() + ". Start Carrel as root, or move the key elsewhere to run a single node");
+            throw new IOException("a cluster node must be started as root, because sessions would otherwise"
+                    + " run as the same user as Carrel and could read the cluster key "
+                    + settings.cluster().key()
+                    + ". Start Carrel as root, or move the key elsewhere to run a single node");
         return Optional.of(ClusterKey.open(settings.cluster().key()));
     }
 
@@ -184,7 +187,8 @@ final class ClusterSide implements AutoCloseable {
         codes = auth.codes();
         gates = new ConnectionLimiters();
         nodes = name -> {
-            if (!name.equals(me)) throw new IOException("this node is not part of a cluster, so there are no other nodes");
+            if (!name.equals(me))
+                throw new IOException("this node is not part of a cluster, so there are no other nodes");
             return here;
         };
     }
@@ -272,7 +276,9 @@ final class ClusterSide implements AutoCloseable {
         Path aside = ledger.resolve("ledger.of-" + other);
         if (Books.layAside(ledger, aside))
             log.warn(
-                    "moved another node's usage ledger aside, because that node" + " reports its own usage; if this disk was moved here rather than" + " copied, stop Carrel and move the files back from={} to={}",
+                    "moved another node's usage ledger aside, because that node"
+                            + " reports its own usage; if this disk was moved here rather than"
+                            + " copied, stop Carrel and move the files back from={} to={}",
                     aside,
                     ledger);
         return me;
@@ -314,11 +320,12 @@ final class ClusterSide implements AutoCloseable {
 
     /// Tokens for machines that shall become nodes; only where the cluster's private key is.
     Invites.Invited invite(Duration life, Set<String> words) {
-        if (peering.isEmpty()) return new Invites.Invited.Impossible("this node is not part of a cluster; create one with `carrel init`");
+        if (peering.isEmpty())
+            return new Invites.Invited.Impossible("this node is not part of a cluster; create one with `carrel init`");
         Optional<JoinServer> joins = peering.get().joins();
         if (joins.isEmpty())
-            return new Invites.Invited.Impossible(
-                    "this node joined with a token and does not have the cluster's" + " private key; run the command on a node that has the key");
+            return new Invites.Invited.Impossible("this node joined with a token and does not have the cluster's"
+                    + " private key; run the command on a node that has the key");
         Set<Role> roles = words.stream().flatMap(word -> Role.of(word).stream()).collect(Collectors.toSet());
         return joins.get()
                 .invite(life, roles)
@@ -380,7 +387,8 @@ final class ClusterSide implements AutoCloseable {
         metrics.gauge("carrel_door_connections", "Open connections from other nodes", Map.of(), counts::connections);
         metrics.gauge(
                 "carrel_door_streams", "Open connections to sessions through the peer port", Map.of(), counts::streams);
-        metrics.counter("carrel_door_opened", "Connections opened to sessions through the peer port", Map.of(), counts::opened);
+        metrics.counter(
+                "carrel_door_opened", "Connections opened to sessions through the peer port", Map.of(), counts::opened);
         metrics.gauge(
                 "carrel_certificate_until",
                 "Expiry time of this node's certificate, in seconds since 1970",

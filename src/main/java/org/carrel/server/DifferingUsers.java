@@ -45,7 +45,8 @@ public record DifferingUsers(Views views, Nodes nodes, Supplier<FileUsers> own) 
                 ABOUT,
                 "the users file on " + node + " differs from the one on this node"
                         + (who.isEmpty() ? "" : "; affected users: " + who),
-                "copy the same users file to every node, or move these users to" + " the cluster's user registry with `carrel user import FILE`");
+                "copy the same users file to every node, or move these users to"
+                        + " the cluster's user registry with `carrel user import FILE`");
     }
 
     /// Of files that are told in part only what both parts reach.

@@ -23,7 +23,7 @@ final class Failures {
             step.run();
         } catch (Exception failed) {
             count++;
-            log.warn("a step of {} failed cause={}", what, failed.toString(), failed);
+            log.warn("error while {} cause={}", what, failed.toString(), failed);
         }
     }
 

@@ -34,16 +34,26 @@ final class FrontGauges {
 
     static void bind(Metrics metrics, AppId app, FrontCounts counts) {
         Map<String, String> of = Map.of("app", app.value());
-        metrics.gauge("carrel_front_connections", "Client connections currently assigned to a service replica", of, counts::open);
+        metrics.gauge(
+                "carrel_front_connections",
+                "Client connections currently assigned to a service replica",
+                of,
+                counts::open);
         metrics.gauge("carrel_front_waiting", "Clients waiting for a service replica", of, counts::waiting);
-        metrics.counter("carrel_front_served", "Client connections that were assigned to a service replica", of, counts::served);
-        metrics.counter("carrel_front_elsewhere", "Times a service replica did not accept a client", of, counts::elsewhere);
+        metrics.counter(
+                "carrel_front_served",
+                "Client connections that were assigned to a service replica",
+                of,
+                counts::served);
+        metrics.counter(
+                "carrel_front_elsewhere", "Times a service replica did not accept a client", of, counts::elsewhere);
         metrics.counter(
                 "carrel_front_refused_commands", "Client commands that were blocked", of, counts::refusedCommands);
         metrics.counter("carrel_front_bytes_from_clients", "Bytes received", of, counts::fromClients);
         metrics.counter("carrel_front_bytes_to_clients", "Bytes sent", of, counts::toClients);
         counts.timedBy(
-                metrics.times("carrel_front_wait", "Time from connecting until a service replica is assigned", of, TIMES),
+                metrics.times(
+                        "carrel_front_wait", "Time from connecting until a service replica is assigned", of, TIMES),
                 metrics.times("carrel_front_answer", "Time from a request to the start of its response", of, TIMES));
         for (Ended why : Ended.values())
             metrics.counter(

@@ -78,7 +78,10 @@ final class HotRestart {
                     TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
             return true;
         } catch (IOException failed) {
-            log.warn("hot restart failed, this process keeps serving successor={} cause=\"{}\"", successor.pid(), failed.getMessage());
+            log.warn(
+                    "hot restart failed, this process keeps serving successor={} cause=\"{}\"",
+                    successor.pid(),
+                    failed.getMessage());
             if (!behind) server.closeBehind();
             return false;
         }

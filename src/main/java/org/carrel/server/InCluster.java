@@ -75,7 +75,11 @@ final class InCluster implements Members, AutoCloseable {
                     () -> wide.current().others().values().stream()
                             .filter(node -> node.state() == state)
                             .count());
-        metrics.gauge("carrel_cluster_member", "1 if this node is a cluster member, otherwise 0", Map.of(), () -> membership.isMember() ? 1 : 0);
+        metrics.gauge(
+                "carrel_cluster_member",
+                "1 if this node is a cluster member, otherwise 0",
+                Map.of(),
+                () -> membership.isMember() ? 1 : 0);
         metrics.counter(
                 "carrel_cluster_candidates_passed_over",
                 "Discovered names and peer candidates that were ignored because a limit was reached",

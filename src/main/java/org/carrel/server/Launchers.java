@@ -162,14 +162,18 @@ public final class Launchers implements AutoCloseable {
             if (rights.contains(PosixFilePermission.GROUP_READ)
                     && Files.getAttribute(file, "unix:gid").equals(account.gid())) return;
             throw new IOException(
-                    file + " must be readable by Carrel's group " + account.gid() + ", but its permissions could not be changed (" + fixed.getReason() + "). On the original file, run chgrp " + account.gid() + " and chmod g+r, or run chmod o+r",
+                    file + " must be readable by Carrel's group " + account.gid()
+                            + ", but its permissions could not be changed (" + fixed.getReason()
+                            + "). On the original file, run chgrp " + account.gid()
+                            + " and chmod g+r, or run chmod o+r",
                     fixed);
         }
     }
 
     /// To be closed by whoever asked.
     ProcessLauncher launcher() throws IOException {
-        if (root.isPresent() && Privileges.isRoot()) throw new IllegalStateException("root privileges have not been dropped");
+        if (root.isPresent() && Privileges.isRoot())
+            throw new IllegalStateException("root privileges have not been dropped");
         return root.isPresent() ? root.get().starter().launcher(directories) : ProcessLauncher.ofOneUid(directories);
     }
 

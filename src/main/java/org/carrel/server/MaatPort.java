@@ -98,9 +98,21 @@ final class MaatPort implements AutoCloseable {
                         "Responses to load balancers that asked to send a user to this node",
                         Map.of("answer", word),
                         count::sum));
-        metrics.counter("carrel.maat.refused", "Load balancer requests that were rejected", Map.of("reason", "address"), face::strangers);
-        metrics.counter("carrel.maat.refused", "Load balancer requests that were rejected", Map.of("reason", "rate"), face::hasty);
-        metrics.gauge("carrel.maat.waiting", "Users sent to this node who do not have a process yet", Map.of(), face::waiting);
+        metrics.counter(
+                "carrel.maat.refused",
+                "Load balancer requests that were rejected",
+                Map.of("reason", "address"),
+                face::strangers);
+        metrics.counter(
+                "carrel.maat.refused",
+                "Load balancer requests that were rejected",
+                Map.of("reason", "rate"),
+                face::hasty);
+        metrics.gauge(
+                "carrel.maat.waiting",
+                "Users sent to this node who do not have a process yet",
+                Map.of(),
+                face::waiting);
     }
 
     private static Pages pages(Handler face) {

@@ -68,8 +68,8 @@ public final class NodeRestore implements AutoCloseable {
     public static void mustBeIdle(OfNode node) throws IOException {
         Path state = Path.of(node.state());
         if (StartupChecks.isInUse(state.resolve("agent")))
-            throw new IOException(
-                    "Carrel is running with the state directory " + state + ". Stop it first (sessions keep running): systemctl stop carrel");
+            throw new IOException("Carrel is running with the state directory " + state
+                    + ". Stop it first (sessions keep running): systemctl stop carrel");
     }
 
     /// of users and services
@@ -164,7 +164,8 @@ public final class NodeRestore implements AutoCloseable {
         return switch (configuration.loadToJoin()) {
             case Loaded.Usable(var usable, var _) -> usable;
             case Loaded.Unusable(var report) ->
-                throw new IOException("the settings were restored, but they are not valid on this machine; fix " + file + " and run the restore again:\n" + report.pretty());
+                throw new IOException("the settings were restored, but they are not valid on this machine; fix " + file
+                        + " and run the restore again:\n" + report.pretty());
         };
     }
 

@@ -26,19 +26,26 @@ record NodeTroubles(LiveAppCatalog catalogue, UsersFile users, List<Troubles> mo
         return problem.map(SettingsReport::lines).orElse(List.of()).stream()
                 .limit(MOST)
                 .map(line -> new Trouble(
-                        "settings", line, "fix the settings file; `carrel check` shows the line." + " Until then, Carrel keeps the previous list of apps"))
+                        "settings",
+                        line,
+                        "fix the settings file; `carrel check` shows the line."
+                                + " Until then, Carrel keeps the previous list of apps"))
                 .toList();
     }
 
     static List<Trouble> users(Path file, List<Fault> faults) {
         return faults.stream()
                 .limit(MOST)
-                .map(fault -> fault.line() == 0
-                        ? new Trouble("users", file + ": " + fault.what(), "fix the users file; Carrel reloads it automatically")
-                        : new Trouble(
-                                "users",
-                                file + ":" + fault.line() + ": " + fault.what(),
-                                "fix this line, which is ignored until then; Carrel reloads the users file automatically"))
+                .map(
+                        fault -> fault.line() == 0
+                                ? new Trouble(
+                                        "users",
+                                        file + ": " + fault.what(),
+                                        "fix the users file; Carrel reloads it automatically")
+                                : new Trouble(
+                                        "users",
+                                        file + ":" + fault.line() + ": " + fault.what(),
+                                        "fix this line, which is ignored until then; Carrel reloads the users file automatically"))
                 .toList();
     }
 }

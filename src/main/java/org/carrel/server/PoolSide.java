@@ -91,7 +91,8 @@ final class PoolSide implements Pools, AutoCloseable {
             Trouble trouble = new Trouble(
                     "pools",
                     "this node cannot manage the pool " + pool.name() + " because it does not have the gateway role",
-                    "remove the pool from this node's settings, or join" + " the node to the cluster again as a gateway");
+                    "remove the pool from this node's settings, or join"
+                            + " the node to the cluster again as a gateway");
             log.warn("{}; {}", trouble.what(), trouble.next());
             troubles.add(trouble);
         }
@@ -109,7 +110,8 @@ final class PoolSide implements Pools, AutoCloseable {
         }
         byte[] seed = Files.readAllBytes(file);
         if (seed.length != OrderKey.SEED_BYTES)
-            throw new IOException(file + " is damaged, and running pool machines accept only this key; restore the" + " file from a backup, or delete it and terminate those machines");
+            throw new IOException(file + " is damaged, and running pool machines accept only this key; restore the"
+                    + " file from a backup, or delete it and terminate those machines");
         return seed;
     }
 
@@ -121,7 +123,10 @@ final class PoolSide implements Pools, AutoCloseable {
                     if (!opened.complete(pools)) pools.close();
                 } catch (IOException | RuntimeException failed) {
                     failure = Optional.of(String.valueOf(failed.getMessage()));
-                    log.error("could not start managing pools, will retry again_in={} cause=\"{}\"", AGAIN, failed.getMessage());
+                    log.error(
+                            "could not start managing pools, will retry again_in={} cause=\"{}\"",
+                            AGAIN,
+                            failed.getMessage());
                     Thread.sleep(AGAIN);
                 }
             }

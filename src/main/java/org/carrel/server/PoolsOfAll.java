@@ -61,7 +61,9 @@ final class PoolsOfAll implements Pools {
         over.removeIf(key -> !key.startsWith(MANAGES) || now.containsKey(key));
         for (String key : over)
             log.warn(
-                    "this node no longer manages a pool; unless another node manages it, the" + " pool's machines keep running and cost money. Add the pool to the" + " settings again, drain it, and remove it when it is empty pool={}",
+                    "this node no longer manages a pool; unless another node manages it, the"
+                            + " pool's machines keep running and cost money. Add the pool to the"
+                            + " settings again, drain it, and remove it when it is empty pool={}",
                     key.substring(MANAGES.length()));
         if (!now.isEmpty() || !over.isEmpty()) own.change(new Metadata.Change(now, over));
     }
@@ -102,7 +104,9 @@ final class PoolsOfAll implements Pools {
         Set<String> names = new TreeSet<>();
         all.forEach(manager -> names.addAll(manager.pools()));
         throw new IllegalArgumentException("pool \"" + pool + "\" not found; "
-                + (names.isEmpty() ? "no pools are configured on any node" : "available pools: " + String.join(", ", names)));
+                + (names.isEmpty()
+                        ? "no pools are configured on any node"
+                        : "available pools: " + String.join(", ", names)));
     }
 
     /// Nobody waits for a node that is known to be out of reach.

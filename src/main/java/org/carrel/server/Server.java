@@ -259,7 +259,11 @@ public final class Server implements AutoCloseable {
             EndedLogs endedLogs = open(new EndedLogs(agent, agent::log, settingsMapping.endedLogs(), time));
             SessionHistory history = open(new SessionHistory(agent, Launchers.historyFile(settings), time));
             metrics.counter("carrel.audit.entries", "Entries written to the audit log", Map.of(), audit::written);
-            metrics.counter("carrel.audit.lost", "Audit entries that could only be written to the program log", Map.of(), audit::lost);
+            metrics.counter(
+                    "carrel.audit.lost",
+                    "Audit entries that could only be written to the program log",
+                    Map.of(),
+                    audit::lost);
 
             ledger = open(new UsageLedger(settings, agent, users, metrics, began, time));
             boolean copied = me.isPresent() && me.get().copiedFrom().isPresent();
@@ -375,7 +379,11 @@ public final class Server implements AutoCloseable {
                         || deadline.isOver(time.instant(), cluster.othersAnswer()),
                 ledger.usedTime(ledgers),
                 time));
-        metrics.gauge("carrel.placements", "Session start requests that are in progress or waiting", Map.of(), placements::size);
+        metrics.gauge(
+                "carrel.placements",
+                "Session start requests that are in progress or waiting",
+                Map.of(),
+                placements::size);
         agent.keepWarm(placements::warm);
         return placements;
     }

@@ -71,7 +71,8 @@ public final class ServerProcess {
                 server.agent().takeNoMore();
                 server.awaitQuietFronts(drain);
                 int left = server.agent().stopAll(new End.Stopped("the end of this node"), FAREWELL);
-                if (left > 0) log.warn("some sessions did not stop in time left={} waited_s={}", left, FAREWELL.toSeconds());
+                if (left > 0)
+                    log.warn("some sessions did not stop in time left={} waited_s={}", left, FAREWELL.toSeconds());
             }
         };
     }
@@ -162,7 +163,9 @@ public final class ServerProcess {
                     this::listeners,
                     successor -> asked.add(Optional.of(successor))));
         } catch (IOException | IllegalArgumentException without) {
-            log.warn("could not open the control socket, so `carrel upgrade` will not work cause=\"{}\"", without.toString());
+            log.warn(
+                    "could not open the control socket, so `carrel upgrade` will not work cause=\"{}\"",
+                    without.toString());
             return Optional.empty();
         }
     }
@@ -234,7 +237,10 @@ public final class ServerProcess {
                 return Server.open(settings, configuration, plugIns, launchers, clusterKey, listening);
             } catch (IOException failed) {
                 if (tries == BACK_TRIES) throw failed;
-                log.error("could not resume serving after a failed hot restart, will retry tries={} cause=\"{}\"", tries, failed.getMessage());
+                log.error(
+                        "could not resume serving after a failed hot restart, will retry tries={} cause=\"{}\"",
+                        tries,
+                        failed.getMessage());
                 TimeUnit.SECONDS.sleep(1);
             }
         }

@@ -56,16 +56,21 @@ public final class StartupChecks {
             PamService.of(pam)
                     .absence()
                     .ifPresent(why -> log.warn(
-                            "users cannot sign in through an identity provider provider={} because=\"{}\"", provider.id(), why));
+                            "users cannot sign in through an identity provider provider={} because=\"{}\"",
+                            provider.id(),
+                            why));
     }
 
     /// Of Carrel with users of its administrator's own.
     public static void users(Path file) throws StartException {
         if (!Files.exists(file))
-            throw new StartException("the users file " + file + " does not exist. Create an empty file with `install -m 640 /dev/null " + file + "`, start Carrel, and then add users with `carrel user add NAME`");
+            throw new StartException(
+                    "the users file " + file + " does not exist. Create an empty file with `install -m 640 /dev/null "
+                            + file + "`, start Carrel, and then add users with `carrel user add NAME`");
         if (!Files.isRegularFile(file)) throw new StartException("the users file " + file + " is not a regular file");
         if (!Files.isReadable(file))
-            throw new StartException("the users file " + file + " is not readable by " + System.getProperty("user.name") + "; change the file's owner or permissions");
+            throw new StartException("the users file " + file + " is not readable by " + System.getProperty("user.name")
+                    + "; change the file's owner or permissions");
     }
 
     /// A disk that takes nothing just now is no reason to leave its running sessions without a way to them.
@@ -77,17 +82,25 @@ public final class StartupChecks {
             String why = WriteFault.reason(refused);
             if (WriteFault.isOfDisk(refused) && Files.exists(directory.resolve(LOCK)))
                 log.warn(
-                        "could not write to the state directory directory={} because=\"{}\" next=\"free some disk" + " space; until then, running sessions keep working but new sessions cannot start\"",
+                        "the state directory is not writable directory={} because=\"{}\" next=\"free some disk"
+                                + " space; until then, running sessions keep working but new sessions cannot start\"",
                         directory,
                         why);
             else
-                throw new StartException("could not write to " + directory + " as user " + System.getProperty("user.name") + " (" + refused.getClass().getSimpleName() + ": " + why + "). Free some disk space, change the directory's owner, or choose another directory with " + words.anotherState());
+                throw new StartException(
+                        "could not write to " + directory + " as user " + System.getProperty("user.name") + " ("
+                                + refused.getClass().getSimpleName() + ": " + why
+                                + "). Free some disk space, change the directory's owner, or choose another directory with "
+                                + words.anotherState());
         }
     }
 
     private static void nobodyElse(Path agent, Path state, Words words) throws IOException, StartException {
         if (isInUse(agent))
-            throw new StartException("Carrel is already running with the state directory " + state + ". To restart it without disconnecting users, run `systemctl reload" + " carrel` if it runs as a service, or `carrel upgrade` otherwise." + " To run a second Carrel, choose another directory with " + words.anotherState());
+            throw new StartException("Carrel is already running with the state directory " + state
+                    + ". To restart it without disconnecting users, run `systemctl reload"
+                    + " carrel` if it runs as a service, or `carrel upgrade` otherwise."
+                    + " To run a second Carrel, choose another directory with " + words.anotherState());
     }
 
     /// @param agent directory of the agent's own files
@@ -105,7 +118,9 @@ public final class StartupChecks {
             probe.setReuseAddress(true);
             probe.bind(socketAddress(listen));
         } catch (SocketException refused) {
-            throw new StartException("could not listen on " + listen.host() + ":" + listen.port() + " (" + refused.getMessage() + "). Find the process that uses the port with `ss -ltnp 'sport = :" + listen.port() + "'`, or choose another port with " + words.anotherAddress());
+            throw new StartException("could not listen on " + listen.host() + ":" + listen.port() + " ("
+                    + refused.getMessage() + "). Find the process that uses the port with `ss -ltnp 'sport = :"
+                    + listen.port() + "'`, or choose another port with " + words.anotherAddress());
         }
     }
 

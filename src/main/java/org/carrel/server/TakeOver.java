@@ -62,7 +62,8 @@ public final class TakeOver {
                         root
                                 ? "the running Carrel was not started as root; run this command as the user who started it"
                                 : "the running Carrel was started as root; run this command as root too");
-            say("preparing to replace process " + there.get().pid() + " (version " + there.get().version() + ")");
+            say("preparing to replace process " + there.get().pid() + " (version "
+                    + there.get().version() + ")");
             return new TakeOver(there);
         }
 
@@ -114,7 +115,8 @@ public final class TakeOver {
             busy = predecessor.get().receive(handedConnections);
         } catch (Predecessor.RefusedException refused) {
             drop();
-            throw new StartException("process " + predecessor.get().pid() + " refused to hand over and keeps running: " + refused.getMessage());
+            throw new StartException("process " + predecessor.get().pid() + " refused to hand over and keeps running: "
+                    + refused.getMessage());
         } catch (EOFException died) {
             say("process " + predecessor.get().pid() + " exited during the handover; starting normally");
         } catch (IOException broken) {
@@ -135,7 +137,11 @@ public final class TakeOver {
         before.took();
         server.accept();
         handedConnections.forEach(server.gateway()::adopt);
-        log.info("took over the connections of the previous process predecessor={} connections={} busy={}", before.pid(), handedConnections.size(), busy);
+        log.info(
+                "took over the connections of the previous process predecessor={} connections={} busy={}",
+                before.pid(),
+                handedConnections.size(),
+                busy);
         say(ProcessHandle.current().pid() + " took over from " + before.pid()
                 + (busy == 0 ? "" : "; process " + before.pid() + " is finishing " + busy + " requests"));
         handedConnections.clear();

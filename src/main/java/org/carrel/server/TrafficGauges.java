@@ -23,8 +23,7 @@ final class TrafficGauges {
         metrics.counter("carrel_bytes_to_clients", "Bytes sent", Map.of(), traffic::bytesToClients);
         metrics.gauge("carrel_connections", "Open client connections", Map.of(), traffic::openConnections);
         metrics.gauge("carrel_websockets", "Open WebSockets", Map.of(), traffic::openWebSockets);
-        metrics.counter(
-                "carrel_upstream_retries", "Requests retried on a new connection", Map.of(), traffic::retries);
+        metrics.counter("carrel_upstream_retries", "Requests retried on a new connection", Map.of(), traffic::retries);
         for (Refusal reason : Refusal.values())
             metrics.counter(
                     "carrel_refusals",

@@ -66,7 +66,11 @@ final class UsageLedger implements AutoCloseable {
                 began,
                 time);
         metrics.gauge("carrel.ledger.waiting", "Usage ledger rows waiting to be written", Map.of(), this::waiting);
-        metrics.counter("carrel.ledger.lost", "Usage ledger rows dropped because the memory buffer was full", Map.of(), books::lost);
+        metrics.counter(
+                "carrel.ledger.lost",
+                "Usage ledger rows dropped because the memory buffer was full",
+                Map.of(),
+                books::lost);
         metrics.gauge(
                 "carrel.ledger.faults",
                 "1 while the usage ledger or its database cannot be written",
@@ -90,7 +94,8 @@ final class UsageLedger implements AutoCloseable {
             return TextFile.read(file, PASSWORD_MOST).strip();
         } catch (IOException unreadable) {
             throw new IOException(
-                    "could not read the password for the ledger database (" + unreadable + "); ledger.password-file must be readable by the user that Carrel runs as",
+                    "could not read the password for the ledger database (" + unreadable
+                            + "); ledger.password-file must be readable by the user that Carrel runs as",
                     unreadable);
         }
     }
@@ -126,7 +131,11 @@ final class UsageLedger implements AutoCloseable {
 
     Troubles troubles() {
         return () -> Stream.concat(books.trouble().stream(), central.flatMap(CentralLedger::trouble).stream())
-                .map(what -> new Trouble("ledger", what, "fix the cause; sessions keep running, and their usage is" + " recorded once the ledger can be written again"))
+                .map(what -> new Trouble(
+                        "ledger",
+                        what,
+                        "fix the cause; sessions keep running, and their usage is"
+                                + " recorded once the ledger can be written again"))
                 .toList();
     }
 

@@ -90,7 +90,9 @@ public final class Metrics implements AutoCloseable {
         bindNode("carrel.node.queued", "Sessions queued to start", view -> sum(view, node -> node.queued()));
         bindNode("carrel.node.starting", "Sessions currently starting", view -> sum(view, node -> node.starting()));
         bindNode(
-                "carrel.node.draining", "1 while this node is draining and accepts no new sessions", view -> sum(view, node -> node.draining() ? 1 : 0));
+                "carrel.node.draining",
+                "1 while this node is draining and accepts no new sessions",
+                view -> sum(view, node -> node.draining() ? 1 : 0));
     }
 
     /// A number that may rise and fall.
