@@ -14,7 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Settings that a page shows are settings.
 class GuideTest {
-    private static final Pattern BLOCK = Pattern.compile("(?ms)^```yaml\n(.*?)^```$");
+    /// Matches a YAML block, which is indented if it is part of a list item.
+    private static final Pattern BLOCK = Pattern.compile("(?ms)^( *)```yaml\n(.*?)^\\1```$");
 
     @TempDir
     private Path directory;
@@ -27,11 +28,12 @@ class GuideTest {
             for (Path page :
                     Stream.concat(Stream.of(Path.of("README.md")), pages).toList())
                 for (var block : BLOCK.matcher(Files.readString(page)).results().toList()) {
-                    if (block.group(1).matches("(?s)(services:| ).*")) continue; // of Docker Compose, or a part
+                    String yaml = block.group(2).indent(-block.group(1).length());
+                    if (yaml.matches("(?s)(services:| ).*")) continue; // of Docker Compose, or a part
                     blocks++;
                     new Written(directory)
-                            .file(block.group(1)).said().stream()
-                                    .filter(line -> line.contains("unknown key") || line.contains("a second time"))
+                            .file(yaml).said().stream()
+                                    .filter(line -> line.contains("unknown key") || line.contains("duplicate key"))
                                     .forEach(line -> wrong.add(page.getFileName() + ": " + line));
                 }
         }
