@@ -1,6 +1,7 @@
 // What the server says in English, in the reader's words. As with gettext, the English sentence is the key: the language's
 // file `….said.json` has it behind `said.`, with {names} for what changes. Of several keys that fit the longest counts;
 // capitals and a last full stop don't. What a semicolon divides is said apart; a {quote} and the {rest} may hold one.
+// The keys after the blank line are reasons for a session's end as version 0.1 stores and sends them.
 
 /** these hold words of the server too: "stopped because …" */
 const NESTED = ["why", "what", "rest", "limit", "time", "most"];

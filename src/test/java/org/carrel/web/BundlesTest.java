@@ -190,7 +190,7 @@ class BundlesTest {
                                 new End.Exited(0, List.of()),
                                 new End.Exited(1, List.of()),
                                 new End.Exited(137, List.of()),
-                                new End.Lost("its program vanished without a word")))
+                                new End.Lost("the session's process disappeared unexpectedly")))
                 .map(End::sentence);
         List<Pattern> known = english.keySet().stream()
                 .filter(key -> key.startsWith("said."))

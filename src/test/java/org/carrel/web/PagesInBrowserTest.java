@@ -184,9 +184,9 @@ class PagesInBrowserTest {
     void a_start_that_fails_shows_its_cause_its_last_lines_and_the_way_on() {
         page.navigate(portal.url("/app/faithful"));
         await(() -> portal.listeners(WAITING) > 0);
-        portal.progress("failed", 0, "the program ended with status 1", List.of("no package called <b>sf</b>"));
+        portal.progress("failed", 0, "the process exited with status 1", List.of("no package called <b>sf</b>"));
         assertThat(page.locator("h1")).hasText("Old Faithful failed to start");
-        assertThat(page.locator(".cause")).hasText("The app broke off with an error (status 1).");
+        assertThat(page.locator(".cause")).hasText("The app crashed (exit status 1).");
         assertThat(page.locator("pre.log")).hasText("no package called <b>sf</b>");
         assertThat(page.locator("a.primary")).hasAttribute("href", "/app/faithful");
     }
@@ -624,27 +624,33 @@ class PagesInBrowserTest {
                 new QuotaExceeded.Sessions(limit, 2).sentence(),
                 new PlacementStage.AtLimit(limit, 3).sentence(),
                 new PlacementStage.HomeAway(new NodeName("n2"), "does not have faithful").sentence(),
+                new End.Idle("the session has been idle for 2 d; RStudio will restore your R objects the next time you start it").sentence(),
+                // as version 0.1 stored it
                 new End.Idle("nobody has used it for 2 d; RStudio keeps your objects for the next start").sentence(),
                 End.Stopped.saying("admin", "try again; later.").sentence(),
                 new End.Stopped("ada").sentence(),
                 new End.Stopped("the end of the demo").sentence(),
-                "the files of ada are on n2 already",
-                "This link has ended; ask for another one.");
+                "the home directory of ada is already on n2",
+                "This link has expired or was revoked; ask for a new link.");
         String translate = """
                 sentences => import('/web/said.js').then(({ translated }) =>
                   sentences.map((each) => translated(each, 'Old Faithful')).join('\\n'))""";
         assertThat(page.evaluate(translate, sentences)).isEqualTo("""
-                Vous avez droit à 2 sessions de Old Faithful à la fois, et en avez 2. Arrêtez-en une, ou \
-                demandez-en plus à un administrateur.
-                Les 2 sessions de Old Faithful qui vous sont permises sont ouvertes. La vôtre démarre dès qu’il y a \
-                de la place.
-                Vos fichiers sont sur n2, qui n’a pas Old Faithful. La session y démarre dès que possible.
-                Arrêtée car personne ne l’a utilisée pendant 2 j. RStudio garde vos objets pour la prochaine fois.
+                Vous avez droit à 2 sessions de Old Faithful à la fois et en avez déjà 2. Arrêtez-en une, ou \
+                demandez à un administrateur d’augmenter votre limite.
+                Vous avez atteint votre limite de 2 sessions de Old Faithful. Votre session démarrera dès qu’une \
+                autre se terminera.
+                Vos fichiers sont sur n2, qui n’a pas Old Faithful. Votre session démarrera sur ce serveur dès que \
+                possible.
+                Arrêtée car la session est restée inactive pendant 2 j. RStudio restaurera vos objets R au prochain \
+                démarrage.
+                Arrêtée car la session est restée inactive pendant 2 j. RStudio restaurera vos objets R au prochain \
+                démarrage.
                 Arrêtée par admin : « try again; later. »
                 Arrêtée par vous.
                 Arrêtée à la fin de la démo.
                 Les fichiers de ada sont déjà sur n2.
-                Ce lien a expiré. Demandez-en un autre à la personne qui vous l’a donné.""");
+                Ce lien a expiré ou a été révoqué. Demandez-en un nouveau à la personne qui vous l’a envoyé.""");
     }
 
     @Test

@@ -154,7 +154,7 @@ final class PortalStandIn implements AutoCloseable {
                 .replace("{{nonce}}", nonce)
                 .replace("{{name}}", "Carrel")
                 .replace("{{onward}}", "/stay")
-                .replace("{{words}}", "Go on")
+                .replace("{{words}}", "Continue")
                 .replace("{{facts}}", Json.text(housed).replace("<", "\\u003c"));
         exchange.getResponseHeaders().set("Content-Security-Policy", POLICY.formatted(nonce));
         send(exchange, status, "text/html; charset=utf-8", html);

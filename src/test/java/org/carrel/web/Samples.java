@@ -292,7 +292,7 @@ final class Samples {
                 null,
                 null,
                 null,
-                "the program ended with status 1",
+                "the process exited with status 1",
                 null,
                 null,
                 null,
@@ -479,7 +479,7 @@ final class Samples {
                 "appTitle",
                 "Old Faithful",
                 "sentence",
-                "the program ended with status 1",
+                "the process exited with status 1",
                 "lastLines",
                 List.of("Listening on 127.0.0.1:40211", "Error in eval(expr) : object 'stations' not found"),
                 "startUrl",
@@ -497,7 +497,7 @@ final class Samples {
                 "kind",
                 "full",
                 "heading",
-                "No room just now",
+                "All servers are full right now",
                 "text",
                 "n1 runs 40 of at most 40 sessions. Stop one of yours, or try again when somebody has left.",
                 "nextUrl",
@@ -512,7 +512,7 @@ final class Samples {
     Map<String, Object> away() {
         Map<String, Object> facts = new java.util.HashMap<>(full());
         facts.put("kind", "home-away");
-        facts.put("text", "your files are on n3, which does not answer; it begins there as soon as it can");
+        facts.put("text", "your files are on n3, which is not responding; your session will start on that server as soon as possible");
         facts.put(
                 "waits",
                 Map.of("eventsUrl", "/api/v1/tickets/desk/events", "ticketUrl", "/tickets/desk", "user", "ada"));

@@ -88,7 +88,7 @@ final class Screenshots {
             portal.progress(
                     "failed",
                     0,
-                    "the program ended with status 1",
+                    "the process exited with status 1",
                     List.of("Error in library(sf) :", "  there is no package called ‘sf’"));
             page.waitForTimeout(300);
             shot(page, directory, kind + "-wait-failed");

@@ -27,12 +27,12 @@ class ServerSentencesTest {
     /// shown to no user
     private static final Set<String> ELSEWHERE = Set.of(
             "You are waiting",
-            "it is never stopped for being idle",
-            "it is working",
-            "it is computing: ",
-            " % of a core",
-            "it reaches its longest life, ",
-            "it was used ");
+            "the session has no idle timeout",
+            "the session is busy",
+            "the session is using ",
+            "% of a CPU core",
+            "the session will reach its maximum lifetime of ",
+            "the session was last used ", "the session was last busy ", "the session started ");
 
     private final Map<String, String> words = BundlesTest.read("en");
     private final String known = String.join("\n", BundlesTest.read("en.said").keySet());
