@@ -251,7 +251,7 @@ class PagesInBrowserTest {
     @Test
     void a_rented_machine_is_returned_to_or_given_back_by_its_tile() {
         page.navigate(portal.url("/"));
-        assertThat(page.getByLabel("Return to session: RStudio")).hasAttribute("href", "/app/desk");
+        assertThat(page.getByLabel("Resume: RStudio")).hasAttribute("href", "/app/desk");
         page.getByLabel("Release machine: RStudio").click();
         page.locator("dialog .danger").click();
         await(() -> !portal.unsafeCalls.isEmpty());
