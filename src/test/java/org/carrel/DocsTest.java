@@ -21,6 +21,7 @@ class DocsTest {
     private static final Path ROOT = Path.of("").toAbsolutePath();
     private static final Pattern LINK = Pattern.compile("]\\(([^) ]+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#{1,6} +(.+)$");
+    private static final Pattern FENCE = Pattern.compile("(?m)^ *```.*$");
     /// in program texts, which name pages in comments and messages
     private static final Pattern PAGE = Pattern.compile("\\bdocs/(?:[a-z-]+/)?[a-z0-9-]+\\.md\\b");
 
@@ -42,6 +43,13 @@ class DocsTest {
         assertThat(files("docs/guide/*.md"))
                 .extracting(page -> ROOT.relativize(page).toString())
                 .isSubsetOf(listed);
+    }
+
+    /// `src/test/package/tutorial` runs the `sh` blocks and installs the `ini` block. It would skip any other block.
+    @Test
+    void the_tutorial_has_only_code_blocks_that_its_script_uses() throws IOException {
+        List<String> fences = found(FENCE, Files.readString(ROOT.resolve("docs/guide/tutorial.md")), 0);
+        assertThat(String.join(" ", fences) + " ").matches("(```(sh|ini) ``` )+");
     }
 
     @Test
