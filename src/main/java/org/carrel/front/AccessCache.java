@@ -55,7 +55,11 @@ final class AccessCache implements AutoCloseable {
             if (verdict instanceof Verdict.Open open) return Optional.of(keep(new Leave(copy, open, owner(open))));
             log.info("could not get access to service replica app={} session={} verdict={}", app, copy, verdict);
         } catch (IOException gone) {
-            log.info("could not get access to service replica app={} session={} cause=\"{}\"", app, copy, gone.toString());
+            log.info(
+                    "could not get access to service replica app={} session={} cause=\"{}\"",
+                    app,
+                    copy,
+                    gone.toString());
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException broken) {

@@ -56,7 +56,9 @@ final class Encryption {
             refused = null;
         } catch (IOException | RuntimeException unusable) {
             refused = now;
-            log.error("could not reload TCP front certificates, keeping the current ones why=\"{}\"", unusable.getMessage());
+            log.error(
+                    "could not reload TCP front certificates, keeping the current ones why=\"{}\"",
+                    unusable.getMessage());
         }
     }
 

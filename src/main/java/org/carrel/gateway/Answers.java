@@ -63,7 +63,8 @@ final class Answers {
     /// For connections there is no room for.
     static void turnAway(Loop loop, Channel channel) {
         loop.parts.metrics.refused(Refusal.LIMIT);
-        ByteBuf crowded = plain(loop, channel.alloc(), 503, "the server has too many open connections; try again in a moment");
+        ByteBuf crowded =
+                plain(loop, channel.alloc(), 503, "the server has too many open connections; try again in a moment");
         channel.writeAndFlush(crowded).addListener(ChannelFutureListener.CLOSE);
     }
 

@@ -403,7 +403,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
         }
         switch (stage) {
             case HEAD -> {
-                if (!reader.isEmpty() && silent > silences.head().toNanos()) slow("timed out waiting for the request headers");
+                if (!reader.isEmpty() && silent > silences.head().toNanos())
+                    slow("timed out waiting for the request headers");
                 else if (reader.isEmpty() && (silent > silences.keepAlive().toNanos() || loop.parts.isDraining()))
                     channel.close();
             }

@@ -118,7 +118,8 @@ final class ClientStream implements Client, ServerStream.Listener, StreamGate.En
             case Decision.Proxy to -> worker.proxy.carry(this, request, to);
             case Decision.Page page -> PageExchange.begin(this, request, page);
             case Decision.Reply(var reply) -> Answers.reply(this, request, reply);
-            case Decision.Upgrade _ -> throw new IllegalStateException("an HTTP/2 stream cannot request a protocol upgrade");
+            case Decision.Upgrade _ ->
+                throw new IllegalStateException("an HTTP/2 stream cannot request a protocol upgrade");
         }
         resume();
     }

@@ -56,7 +56,9 @@ final class CopyAttempts {
     private static Hindrance brokeOff(String how) {
         return new Hindrance.Refused(
                 502,
-                "The service replica that handled this request failed to respond," + " and the request could not be retried on another replica." + how + " Check whether the request took effect before you try again.");
+                "The service replica that handled this request failed to respond,"
+                        + " and the request could not be retried on another replica." + how
+                        + " Check whether the request took effect before you try again.");
     }
 
     private static Hindrance unready() {

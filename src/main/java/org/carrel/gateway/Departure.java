@@ -111,7 +111,9 @@ public final class Departure {
             given.add(new HandedConnection(what, Sockets.of(sockets)));
             return true;
         } catch (IOException full) {
-            log.warn("could not hand over connection, keeping it in the old process until it closes cause=\"{}\"", full.getMessage());
+            log.warn(
+                    "could not hand over connection, keeping it in the old process until it closes cause=\"{}\"",
+                    full.getMessage());
             return false;
         }
     }

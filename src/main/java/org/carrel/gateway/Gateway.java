@@ -167,7 +167,10 @@ public final class Gateway implements Departure.Leaving, AutoCloseable {
         try {
             return Optional.of(LocalListener.open(path, group, channel -> workers.get(channel.eventLoop())));
         } catch (IOException | RuntimeException without) {
-            log.warn("could not open local socket, commands on this node will need a token path={} cause=\"{}\"", path, without.toString());
+            log.warn(
+                    "could not open local socket, commands on this node will need a token path={} cause=\"{}\"",
+                    path,
+                    without.toString());
             return Optional.empty();
         }
     }
@@ -210,7 +213,8 @@ public final class Gateway implements Departure.Leaving, AutoCloseable {
         List<Listening> duplicates = new ArrayList<>();
         for (Channel listener : listeners) {
             if (!(listener instanceof UnixChannel unix))
-                throw new IOException("a hot restart requires native epoll, which is not" + " available; stop Carrel and start it again instead");
+                throw new IOException("a hot restart requires native epoll, which is not"
+                        + " available; stop Carrel and start it again instead");
             duplicates.add(new Listening(
                     (InetSocketAddress) listener.localAddress(),
                     Sockets.of(unix).getFirst()));

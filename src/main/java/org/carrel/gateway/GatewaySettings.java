@@ -29,7 +29,9 @@ public record GatewaySettings(
         Optional<Path> local) {
     public GatewaySettings {
         require(!listen.isEmpty(), "the gateway needs at least one address to listen on");
-        require(eventLoops >= 1 && eventLoops <= 64, "the number of event loops must be from 1 to 64, not " + eventLoops);
+        require(
+                eventLoops >= 1 && eventLoops <= 64,
+                "the number of event loops must be from 1 to 64, not " + eventLoops);
         require(!drainDeadline.isNegative(), "the drain deadline must not be negative");
         listen = List.copyOf(listen);
         trustedProxies = List.copyOf(trustedProxies);

@@ -16,8 +16,12 @@ public record Limits(Sizes sizes, Counts counts, Silences silences) {
         public static final Sizes DEFAULT = new Sizes(32 * 1024, 100, 1024 * 1024, 64L * 1024 * 1024);
 
         public Sizes {
-            require(headBytes >= 1024 && headBytes <= 1 << 20, "the header size limit must be from 1 KiB to 1 MiB, not " + headBytes);
-            require(headFields >= 10 && headFields <= 10_000, "the limit on the number of headers must be from 10 to 10,000, not " + headFields);
+            require(
+                    headBytes >= 1024 && headBytes <= 1 << 20,
+                    "the header size limit must be from 1 KiB to 1 MiB, not " + headBytes);
+            require(
+                    headFields >= 10 && headFields <= 10_000,
+                    "the limit on the number of headers must be from 10 to 10,000, not " + headFields);
             require(pageBodyBytes >= 0, "the body size limit for portal requests must not be negative");
             require(frameBytes >= 125, "the WebSocket frame size limit must be at least 125 bytes");
         }
@@ -44,8 +48,14 @@ public record Limits(Sizes sizes, Counts counts, Silences silences) {
         public Counts {
             require(connections > 0 && connectionsPerAddress > 0, "the connection limits must be at least 1");
             require(requestsPerConnection > 0, "the limit on requests per connection must be at least 1");
-            require(pagesAtOnce > 0 && eventStreams >= 0, "the limit on concurrent page requests must be at least 1," + " and the event stream limit must not be negative");
-            require(upstreamPerSession > 0 && idleUpstreamPerSession >= 0, "the limit on connections per session must be at least 1," + " and the idle connection limit must not be negative");
+            require(
+                    pagesAtOnce > 0 && eventStreams >= 0,
+                    "the limit on concurrent page requests must be at least 1,"
+                            + " and the event stream limit must not be negative");
+            require(
+                    upstreamPerSession > 0 && idleUpstreamPerSession >= 0,
+                    "the limit on connections per session must be at least 1,"
+                            + " and the idle connection limit must not be negative");
         }
     }
 

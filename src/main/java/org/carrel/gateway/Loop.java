@@ -46,7 +46,8 @@ final class Loop {
 
     /// Connections to sessions on other nodes. Whoever has leave to carry traffic there got it by the same key.
     RemoteConnections far() {
-        return far.orElseThrow(() -> new IllegalStateException("cannot reach a session on another node because this node has no cluster key"));
+        return far.orElseThrow(() -> new IllegalStateException(
+                "cannot reach a session on another node because this node has no cluster key"));
     }
 
     void end() {

@@ -18,12 +18,15 @@ final class OriginRules {
                 && request.fields().only(KnownField.ORIGIN).orElseThrow().equals(scheme + "://" + request.authority());
         if (!request.upgrade().isEmpty()) {
             if (given == 1 && !own) return Optional.of("cross-origin upgrade requests are not allowed");
-            if (given == 0 && proof == Proof.COOKIE) return Optional.of("an upgrade request that uses a cookie must have an Origin header");
+            if (given == 0 && proof == Proof.COOKIE)
+                return Optional.of("an upgrade request that uses a cookie must have an Origin header");
             return Optional.empty();
         }
         if (proof != Proof.COOKIE || isSafe(request)) return Optional.empty();
-        if (given == 1 && !own && !isOwnUnnamed(request)) return Optional.of("cross-origin requests that change data are not allowed");
-        if (given == 0 && isFromElsewhere(request)) return Optional.of("cross-site requests that change data are not allowed");
+        if (given == 1 && !own && !isOwnUnnamed(request))
+            return Optional.of("cross-origin requests that change data are not allowed");
+        if (given == 0 && isFromElsewhere(request))
+            return Optional.of("cross-site requests that change data are not allowed");
         return Optional.empty();
     }
 

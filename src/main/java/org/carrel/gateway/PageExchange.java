@@ -101,7 +101,8 @@ final class PageExchange implements Exchange, EventStream.Asked {
 
     private Answer.Whole broke(Throwable cause) {
         log.error("could not serve page method={} path={} request={}", head.method(), head.path(), head.id(), cause);
-        return Answer.text(500, "500: internal server error. For details, search the server log for request " + head.id() + ".\n");
+        return Answer.text(
+                500, "500: internal server error. For details, search the server log for request " + head.id() + ".\n");
     }
 
     private void write(Answer.Whole answer) {

@@ -67,7 +67,8 @@ final class PendingAdmission implements Exchange {
     }
 
     private void broke() {
-        if (client.isServing(this)) client.fail(500, "internal server error; for details, search the server log for request " + to.id());
+        if (client.isServing(this))
+            client.fail(500, "internal server error; for details, search the server log for request " + to.id());
     }
 
     /// Who may listen at its socket is looked up here, because event loops don't touch files.
@@ -122,7 +123,8 @@ final class PendingAdmission implements Exchange {
 
     @Override
     public void recheck() {
-        if (!to.lease().by().standing().holds()) client.fail(401, "you were signed out while the request was in progress");
+        if (!to.lease().by().standing().holds())
+            client.fail(401, "you were signed out while the request was in progress");
     }
 
     @Override

@@ -333,9 +333,17 @@ final class ProxyExchange implements Exchange, UpstreamLine.Waiter, UpstreamDial
             if (!silent.busy()) held.end();
         }
         if (why instanceof Hindrance.BrokeOff(var how))
-            log.info("session closed the connection unexpectedly session={} request={} why=\"{}\"", held.key.session(), to.id(), how);
+            log.info(
+                    "session closed the connection unexpectedly session={} request={} why=\"{}\"",
+                    held.key.session(),
+                    to.id(),
+                    how);
         if (why instanceof Hindrance.Unsound(var how))
-            log.info("session sent an invalid response session={} request={} why=\"{}\"", held.key.session(), to.id(), how);
+            log.info(
+                    "session sent an invalid response session={} request={} why=\"{}\"",
+                    held.key.session(),
+                    to.id(),
+                    how);
         caller.failed(client, to, why, remedy);
         client.resume();
     }
@@ -385,7 +393,8 @@ final class ProxyExchange implements Exchange, UpstreamLine.Waiter, UpstreamDial
     @Override
     public void recheck() {
         if (!held.isStillProved())
-            endForGood(new Hindrance.Unproved(new Identity.Refused(401, "you were signed out while the request was in progress")));
+            endForGood(new Hindrance.Unproved(
+                    new Identity.Refused(401, "you were signed out while the request was in progress")));
         else if (longLived && !lease.stillAllowed()) endForGood(new Verdict.Absent());
     }
 

@@ -89,7 +89,8 @@ final class ReceivedConnections {
                 open.lease().close();
             } else
                 log.info(
-                        "closed connection from the old process, access is no" + " longer allowed session={} user={} proved={} verdict={}",
+                        "closed connection from the old process, access is no"
+                                + " longer allowed session={} user={} proved={} verdict={}",
                         holder.sessionId(),
                         holder.principal().user(),
                         known.isPresent(),

@@ -33,7 +33,8 @@ final class RequestRouter {
     private static final String INTERFACE = "/api/";
     private static final String HEALTH = "/health/";
     private static final String UNTRUSTED =
-            "This app was published by a user, and at this address it could act with your permissions." + " Open the portal by its host name, or ask an administrator to mark the app as trusted.";
+            "This app was published by a user, and at this address it could act with your permissions."
+                    + " Open the portal by its host name, or ask an administrator to mark the app as trusted.";
 
     private final Loop loop;
     private final GatewayParts parts;
@@ -66,8 +67,7 @@ final class RequestRouter {
     private static void onlyInterface(Destination destination, RawRequest request) throws BadMessageException {
         boolean served = request.path().startsWith(INTERFACE) || request.path().startsWith(HEALTH);
         if (!(destination instanceof Destination.Portal && served))
-            throw new BadMessageException(
-                    403, "the node's local socket serves only the REST API and /health/");
+            throw new BadMessageException(403, "the node's local socket serves only the REST API and /health/");
     }
 
     private Decision route(ClientIdentity client, RawRequest request, Destination destination)
@@ -123,7 +123,8 @@ final class RequestRouter {
                 asked.header("Sec-WebSocket-Version"),
                 asked.header("Sec-WebSocket-Protocol"));
         if (!request.isWebSocket() || head.isEmpty())
-            throw new BadMessageException(400, "this path accepts only WebSocket connections from other nodes of the cluster");
+            throw new BadMessageException(
+                    400, "this path accepts only WebSocket connections from other nodes of the cluster");
         return new Decision.Upgrade(door::welcome, head.get());
     }
 

@@ -31,7 +31,8 @@ final class TunnelRouter {
     Decision route(ClientIdentity client, RawRequest request, String front) throws BadMessageException {
         return switch (client.identifySoundly(request, Origin.PORTAL)) {
             case Identity.Known known -> proved(client, request, front, known);
-            case Identity.Nobody() -> refuse(client, request, 401, "a token is required; create a token with carrel token");
+            case Identity.Nobody() ->
+                refuse(client, request, 401, "a token is required; create a token with carrel token");
             case Identity.Refused(int status, String why) ->
                 refuse(client, request, status, why + "; create a new token with carrel token");
         };
@@ -43,10 +44,16 @@ final class TunnelRouter {
             parts.metrics.refused(Refusal.ORIGIN);
             return refuse(client, request, 403, wrong.get());
         }
-        if (!known.principal().may(Scope.USE)) return refuse(client, request, 403, "this token does not have the scope \"use\"");
+        if (!known.principal().may(Scope.USE))
+            return refuse(client, request, 403, "this token does not have the scope \"use\"");
         return switch (parts.tunnels.ask(front, known.principal())) {
             case Tunnels.Answer.Absent() ->
-                refuse(client, request, 404, "the service does not exist, or its settings do not" + " give access to you or any of your groups");
+                refuse(
+                        client,
+                        request,
+                        404,
+                        "the service does not exist, or its settings do not"
+                                + " give access to you or any of your groups");
             case Tunnels.Answer.Open(Tunnels.Entrance entrance) -> enter(client, request, known, entrance);
         };
     }
@@ -58,7 +65,10 @@ final class TunnelRouter {
                         asked.header("Sec-WebSocket-Key"), asked.header("Sec-WebSocket-Version"), Optional.empty())
                 : Optional.empty();
         if (head.isEmpty())
-            return new Decision.Reply(text(426, "you have access to this service, but it requires a WebSocket connection;" + " use carrel tunnel to make the service available on a local port")
+            return new Decision.Reply(text(
+                            426,
+                            "you have access to this service, but it requires a WebSocket connection;"
+                                    + " use carrel tunnel to make the service available on a local port")
                     .with("Upgrade", "websocket"));
         int port = ((InetSocketAddress) client.channel.remoteAddress()).getPort();
         Caller caller = new Caller(

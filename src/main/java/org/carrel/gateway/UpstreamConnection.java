@@ -257,7 +257,8 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void switchProtocols(RawResponse answer, Asker asker) throws BadMessageException {
-        if (!asker.switches(answer)) throw new BadMessageException(400, "the response switches to a protocol that the client did not request");
+        if (!asker.switches(answer))
+            throw new BadMessageException(400, "the response switches to a protocol that the client did not request");
         ByteBuf early = pending;
         pending = null;
         if (early == null) return;

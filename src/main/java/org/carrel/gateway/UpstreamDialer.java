@@ -113,7 +113,9 @@ final class UpstreamDialer {
             if (!caller.stillWants() || waitsForRoom(done.cause())) return;
             if (isQueueFull(done.cause()) && triesLeft > 0)
                 loop.executor.schedule(() -> again(triesLeft - 1), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-            else caller.notConnected(new Hindrance.Silent(false, "the session is not accepting connections"), done.cause());
+            else
+                caller.notConnected(
+                        new Hindrance.Silent(false, "the session is not accepting connections"), done.cause());
             return;
         }
         held.connected();
@@ -125,7 +127,8 @@ final class UpstreamDialer {
         if (stranger.isPresent()) {
             channel.close();
             log.warn(
-                    "refused session socket owned by another user" + " session={} request={} expected_uid={} peer=\"{}\"",
+                    "refused session socket owned by another user"
+                            + " session={} request={} expected_uid={} peer=\"{}\"",
                     held.key.session(),
                     request,
                     held.socketOwner.get().uid(),

@@ -63,7 +63,11 @@ final class FrameSignInPages {
         RequestHead head = request.head();
         Optional<App> app = app(head);
         if (app.isEmpty() || !Navigation.isFrame(head) || Csrf.foreign(head).isPresent())
-            return Problems.named(head, 403, "not-meant", "this sign-in request is only accepted from an embedded frame of this portal");
+            return Problems.named(
+                    head,
+                    403,
+                    "not-meant",
+                    "this sign-in request is only accepted from an embedded frame of this portal");
         String grant = FormFields.read(request).map(it -> it.field("grant")).orElse("");
         String start = "/app/" + app.get().id();
         DeepLink landing = means.landing(head);

@@ -32,7 +32,8 @@ final class InvitationPages {
     Answer accept(Request request) throws IOException, InterruptedException {
         Optional<String> foreign = Csrf.foreign(request.head());
         if (foreign.isPresent())
-            return means.refusal(request, 403, "refused", "Sign-in failed", "Open the invitation link again: " + foreign.get());
+            return means.refusal(
+                    request, 403, "refused", "Sign-in failed", "Open the invitation link again: " + foreign.get());
         FormFields form = FormFields.read(request).orElse(new FormFields(java.util.Map.of()));
         String code = form.field("code");
         return switch (invitations.accept(code, form.field("user"), form.field("password"))) {
@@ -70,14 +71,16 @@ final class InvitationPages {
                         410,
                         "invitation",
                         "This link is no longer valid",
-                        "This invitation link has already been used or has expired. If you have" + " already set a password, sign in with it. Otherwise, ask for a new link.");
+                        "This invitation link has already been used or has expired. If you have"
+                                + " already set a password, sign in with it. Otherwise, ask for a new link.");
             case Found.Full(int places) ->
                 means.refusal(
                         request,
                         410,
                         "invitation",
                         "This link is no longer valid",
-                        "All " + places + " places on this invitation link are taken. Contact the person who sent you the link.");
+                        "All " + places
+                                + " places on this invitation link are taken. Contact the person who sent you the link.");
         };
     }
 }

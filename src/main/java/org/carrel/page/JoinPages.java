@@ -25,7 +25,9 @@ import org.carrel.port.SharingAnswer;
 /// A GET changes nothing: mail programs open links to look at them.
 final class JoinPages {
     private static final String EXPOSED =
-            "At this address, the app's pages could act in the portal with your permissions. An" + " administrator can prevent this by giving each session its own host name" + " (sessions.domain).";
+            "At this address, the app's pages could act in the portal with your permissions. An"
+                    + " administrator can prevent this by giving each session its own host name"
+                    + " (sessions.domain).";
 
     private final PageContext means;
 
@@ -100,7 +102,8 @@ final class JoinPages {
     Answer join(Request request, Principal who) throws IOException, InterruptedException {
         FormFields form = FormFields.read(request).orElse(new FormFields(Map.of()));
         Optional<String> objection = means.auth().csrf().objectionToForm(request, form.field("csrf"));
-        if (objection.isPresent()) return means.refusal(request, 403, "refused", "Could not join the session", objection.get());
+        if (objection.isPresent())
+            return means.refusal(request, 403, "refused", "Could not join the session", objection.get());
         if (!(who.user() instanceof UserId user) || !who.may(Scope.USE)) return means.absent(request);
         Optional<ShareCode> code = ShareCode.read(form.field("code"));
         Optional<Session> session =

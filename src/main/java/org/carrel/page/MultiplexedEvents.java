@@ -54,7 +54,8 @@ final class MultiplexedEvents {
     Answer answer(Request request) throws IOException, InterruptedException {
         List<String> targets = targets(request.head().query());
         if (targets.size() > MOST)
-            return Problems.of(request.head(), 400, "at most " + MOST + " event streams can be combined in one request");
+            return Problems.of(
+                    request.head(), 400, "at most " + MOST + " event streams can be combined in one request");
         List<Optional<Feed<Event>>> feeds = new ArrayList<>();
         try {
             for (String target : targets) feeds.add(feed(request, target));

@@ -83,7 +83,8 @@ final class OriginHandoverPages {
             case Origin.OfSession(var id) -> "session=" + id;
             case Origin.OfService(var app) -> "service=" + app + "&host=" + head.host();
             case Origin.OfPortal _, Origin.BelowPortal _ ->
-                throw new IllegalArgumentException("the target of a sign-in handover must be a session or a service, not the portal");
+                throw new IllegalArgumentException(
+                        "the target of a sign-in handover must be a session or a service, not the portal");
         };
     }
 
@@ -214,7 +215,8 @@ final class OriginHandoverPages {
     /// 3, on the service's host
     Answer enter(Request request, Destination.BesideService place) throws InterruptedException {
         String copy = request.parameters().getOrDefault("copy", "");
-        if (!SessionId.isWellFormed(copy)) return Problems.of(request.head(), 400, "the URL is incomplete: the copy parameter is missing or invalid");
+        if (!SessionId.isWellFormed(copy))
+            return Problems.of(request.head(), 400, "the URL is incomplete: the copy parameter is missing or invalid");
         Origin origin = new Origin.OfService(place.app());
         return enter(request, new SessionId(copy), origin, Addresses.BESIDE + "/web");
     }
@@ -270,7 +272,14 @@ final class OriginHandoverPages {
         if (!Navigation.wantsPage(request.head())) return Problems.named(request.head(), 503, "unreachable", why);
         String portal = means.portal(request.head()) + "/";
         return means.notice(
-                request, 503, "unreachable", "The session's server is not responding", why, portal, "Back to your sessions", web);
+                request,
+                503,
+                "unreachable",
+                "The session's server is not responding",
+                why,
+                portal,
+                "Back to your sessions",
+                web);
     }
 
     private Answer tooOften(Request request, String next, String web) {
@@ -279,7 +288,8 @@ final class OriginHandoverPages {
                 400,
                 "cookies",
                 "This link can only be used once",
-                "This link has already been used or has expired, or your browser" + " blocks cookies for this site. Open the session again.",
+                "This link has already been used or has expired, or your browser"
+                        + " blocks cookies for this site. Open the session again.",
                 next,
                 "Open the session",
                 web);

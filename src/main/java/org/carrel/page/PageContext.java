@@ -250,7 +250,11 @@ record PageContext(
 
     Answer.Whole absent(Request request) {
         return refusal(
-                request, 404, "not-found", "Page not found", "This page or session does not exist, or it belongs to another user.");
+                request,
+                404,
+                "not-found",
+                "Page not found",
+                "This page or session does not exist, or it belongs to another user.");
     }
 
     /// absent unless its app is a published one

@@ -165,14 +165,17 @@ public final class PortalPages implements Pages {
         if (path.equals("/metrics") || path.startsWith("/health/")) return ops.answer(request);
         if (path.startsWith("/api/")) return renewing(request, ExpectedRefusals.toScript(head, api.answer(request)));
         if (request.principal().filter(Principal::onlyPublishes).isPresent() && needsUser(path))
-            return Problems.of(head, 403, "this token can only be used for publishing; portal pages require the scope \"use\"");
+            return Problems.of(
+                    head, 403, "this token can only be used for publishing; portal pages require the scope \"use\"");
         if (MultiplexedEvents.areMeant(head)) return joined.answer(request);
         return switch (head.method()) {
             case "GET", "HEAD" -> FrameSignInPages.keepingOpener(head, show(request, path));
             case "POST" -> FrameSignInPages.keepingOpener(head, post(request, path));
             // HAProxy's plain `option httpchk` asks so whether somebody is here
             case "OPTIONS" -> Answer.empty(204).with("Allow", METHODS);
-            default -> Problems.of(head, 405, "method not allowed; portal pages support " + METHODS).with("Allow", METHODS);
+            default ->
+                Problems.of(head, 405, "method not allowed; portal pages support " + METHODS)
+                        .with("Allow", METHODS);
         };
     }
 

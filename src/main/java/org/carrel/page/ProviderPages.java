@@ -59,9 +59,21 @@ final class ProviderPages {
             // another tab may have finished it
             case Finished.Stale() when request.principal().isPresent() -> means.onward(request.head(), "/");
             case Finished.Stale() ->
-                again(request, 400, "/", provider, "stale", "The sign-in timed out, or your browser blocks cookies; try again");
+                again(
+                        request,
+                        400,
+                        "/",
+                        provider,
+                        "stale",
+                        "The sign-in timed out, or your browser blocks cookies; try again");
             case Finished.Busy() ->
-                again(request, 503, "/", provider, "provider-busy", "Too many users are signing in right now; try again");
+                again(
+                        request,
+                        503,
+                        "/",
+                        provider,
+                        "provider-busy",
+                        "Too many users are signing in right now; try again");
             case Finished.Refused(var next, var word, var why) -> again(request, 403, next, provider, word, why);
             case Finished.Failed(var next, var verdict) -> failed(request, next, provider, verdict);
         };
@@ -83,7 +95,8 @@ final class ProviderPages {
                         next,
                         provider,
                         "declined",
-                        "Sign-in at " + provider.title() + " failed; try again, or ask the provider's" + " administrator whether you have access to this portal");
+                        "Sign-in at " + provider.title() + " failed; try again, or ask the provider's"
+                                + " administrator whether you have access to this portal");
             case Verdict.ClocksDiffer clocks ->
                 signIn.notByProvider(
                         request,
@@ -91,7 +104,8 @@ final class ProviderPages {
                         next,
                         provider,
                         "clocks",
-                        "The clocks do not match: the time is " + clocks.theirs() + " at " + provider.title() + " but " + clocks.ours() + " on this server; an administrator must correct the wrong clock",
+                        "The clocks do not match: the time is " + clocks.theirs() + " at " + provider.title() + " but "
+                                + clocks.ours() + " on this server; an administrator must correct the wrong clock",
                         Optional.of(clocks));
             case Verdict.Refused _, Verdict.Vouched _ ->
                 again(
@@ -106,7 +120,12 @@ final class ProviderPages {
 
     private Answer.Whole silent(Request request, String next, RedirectProvider provider) {
         return again(
-                request, 503, next, provider, "provider-silent", provider.title() + " is not responding; try again later");
+                request,
+                503,
+                next,
+                provider,
+                "provider-silent",
+                provider.title() + " is not responding; try again later");
     }
 
     private Answer.Whole again(

@@ -131,7 +131,10 @@ final class SessionBarPages {
         return session.map(it -> stateOf(it, request, user))
                 .orElseGet(() -> means.isUnreachable(place.id())
                         ? Problems.named(
-                                request.head(), 503, "unreachable", "the session's server is not responding; start the app again")
+                                request.head(),
+                                503,
+                                "unreachable",
+                                "the session's server is not responding; start the app again")
                         : absent(request));
     }
 
@@ -158,6 +161,7 @@ final class SessionBarPages {
     }
 
     private static Answer.Whole wrongMethod(Request request, String allow) {
-        return Problems.of(request.head(), 405, "method not allowed; use " + allow).with("Allow", allow);
+        return Problems.of(request.head(), 405, "method not allowed; use " + allow)
+                .with("Allow", allow);
     }
 }

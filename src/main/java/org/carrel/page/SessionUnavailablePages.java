@@ -72,7 +72,8 @@ final class SessionUnavailablePages {
                         502,
                         "unsound",
                         "The app sent an invalid response",
-                        how + " Try again. If the problem continues, contact the" + " app's author. The app's log may show the cause.");
+                        how + " Try again. If the problem continues, contact the"
+                                + " app's author. The app's log may show the cause.");
             case Hindrance.SigningOut() -> PageWriter.redirect(303, base(request, place) + "/sign-out");
             case Hindrance.Refused(var status, var why) ->
                 say(request, place, status, "refused", "The request was refused", why);
@@ -141,7 +142,13 @@ final class SessionUnavailablePages {
         Optional<Answer.Whole> past = means.past(request, place.id(), base(request, place), web(place));
         return past.isPresent()
                 ? past.get()
-                : say(request, place, 404, "not-found", "Page not found", "This session does not exist, or it belongs to another user.");
+                : say(
+                        request,
+                        place,
+                        404,
+                        "not-found",
+                        "Page not found",
+                        "This session does not exist, or it belongs to another user.");
     }
 
     private Answer silent(Request request, Destination.InSession place, boolean busy, String detail) {
@@ -159,7 +166,8 @@ final class SessionUnavailablePages {
                         504,
                         "busy",
                         "The session is busy",
-                        "The session is running but is too busy to respond. Your" + " work is not lost. Wait a moment and try again.")
+                        "The session is running but is too busy to respond. Your"
+                                + " work is not lost. Wait a moment and try again.")
                 .with("Retry-After", "5");
     }
 

@@ -75,7 +75,11 @@ final class SignInPages {
                 500,
                 "proxy",
                 "The reverse proxy for this portal is misconfigured",
-                "The proxy sends your identity for /sign-in but not for " + next.split("\\?", 2)[0] + ". Contact an administrator: the proxy must" + " authenticate users on every path of this host and send " + header + " with each request. In nginx, put the auth_… and proxy_set_header " + header + " lines in location /.",
+                "The proxy sends your identity for /sign-in but not for " + next.split("\\?", 2)[0]
+                        + ". Contact an administrator: the proxy must"
+                        + " authenticate users on every path of this host and send " + header
+                        + " with each request. In nginx, put the auth_… and proxy_set_header " + header
+                        + " lines in location /.",
                 next,
                 "Try again",
                 "/web");
@@ -95,10 +99,18 @@ final class SignInPages {
     Answer signIn(Request request) throws IOException, InterruptedException {
         Optional<String> foreign = Csrf.foreign(request.head());
         if (foreign.isPresent())
-            return means.refusal(request, 403, "refused", "Sign-in failed", "Use this portal's own sign-in page: " + foreign.get());
+            return means.refusal(
+                    request, 403, "refused", "Sign-in failed", "Use this portal's own sign-in page: " + foreign.get());
         Optional<FormFields> form = FormFields.read(request);
         if (form.isEmpty())
-            return form(request, 400, "/", "", "form", "The sign-in form was incomplete or invalid; try again", Optional.empty());
+            return form(
+                    request,
+                    400,
+                    "/",
+                    "",
+                    "form",
+                    "The sign-in form was incomplete or invalid; try again",
+                    Optional.empty());
         String next = SafePath.orRoot(form.get().field("next"));
         String user = form.get().field("user");
         return switch (means.auth().signIn().attempt(user, form.get().field("password"), request.head())) {
@@ -119,7 +131,14 @@ final class SignInPages {
             case Outcome.Wait(var left) ->
                 form(request, 429, next, user, "wait", "Too many sign-in attempts; try again later", Optional.of(left));
             case Outcome.Busy(var left) ->
-                form(request, 503, next, user, "busy", "Too many users are signing in right now; try again", Optional.of(left));
+                form(
+                        request,
+                        503,
+                        next,
+                        user,
+                        "busy",
+                        "Too many users are signing in right now; try again",
+                        Optional.of(left));
             case Outcome.Barred(var bar) ->
                 form(request, 403, next, user, bar.word(), bar.sentence(), Optional.empty());
             case Outcome.Refused(var word, var why) -> form(request, 403, next, user, word, why, Optional.empty());

@@ -75,7 +75,10 @@ final class StartPages {
         }
         if (!Navigation.wantsPage(request.head()))
             return Problems.named(
-                    request.head(), 403, "not-meant", "this URL only starts a session when a user opens it in a browser");
+                    request.head(),
+                    403,
+                    "not-meant",
+                    "this URL only starts a session when a user opens it in a browser");
         return ask || request.proof() != Proof.COOKIE
                 ? consent(request, who, wanted.get())
                 : wanted.get().begin().answer(request);
@@ -198,7 +201,8 @@ final class StartPages {
             throws InterruptedException {
         Optional<String> obstacle = entry.obstacle();
         if (obstacle.isPresent())
-            return means.notNow(request, "impossible", "This app cannot be started", obstacle.get(), Duration.ofMinutes(1));
+            return means.notNow(
+                    request, "impossible", "This app cannot be started", obstacle.get(), Duration.ofMinutes(1));
         Optional<RequestId> ticket = DeepLink.ticket(request);
         RequestId once = ticket.orElseGet(() -> QueueTickets.of(request.head().id()));
         View view = means.views().current();

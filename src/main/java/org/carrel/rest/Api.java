@@ -205,7 +205,10 @@ public final class Api implements Handler {
                 case Found.Match(var route, var names) -> call(route, names, request);
                 case Found.OtherMethods(var allow) -> otherMethod(request, allow);
                 case Found.NoPath() ->
-                    Problems.of(request.head(), 404, "resource not found; see " + ApiWords.OPENAPI + " for the available resources");
+                    Problems.of(
+                            request.head(),
+                            404,
+                            "resource not found; see " + ApiWords.OPENAPI + " for the available resources");
             };
         } catch (Refusal refusal) {
             return refusal.answer();
@@ -248,17 +251,21 @@ public final class Api implements Handler {
         if (access == Access.PUBLISH) return freshProof.orPublishToken(call);
         boolean forAdministrators = access == Access.ADMIN_PASSWORD;
         Principal who = freshProof.of(call, forAdministrators);
-        if (forAdministrators && !who.isAdmin()) throw call.refuse(403, "permission denied: only administrators can perform this action");
+        if (forAdministrators && !who.isAdmin())
+            throw call.refuse(403, "permission denied: only administrators can perform this action");
         return who;
     }
 
     private static void need(Request request, Scope scope) {
         Principal who = request.principal()
-                .orElseThrow(() -> new Refusal(
-                        Problems.of(request.head(), 401, "authentication required; sign in, or send a token in the header Authorization: Bearer …")
-                                .with("WWW-Authenticate", "Bearer realm=\"carrel\"")));
+                .orElseThrow(() -> new Refusal(Problems.of(
+                                request.head(),
+                                401,
+                                "authentication required; sign in, or send a token in the header Authorization: Bearer …")
+                        .with("WWW-Authenticate", "Bearer realm=\"carrel\"")));
         if (!who.may(scope) && !who.isAdmin())
-            throw new Refusal(Problems.of(request.head(), 403, "permission denied: this needs the scope \"" + scope.word() + "\""));
+            throw new Refusal(Problems.of(
+                    request.head(), 403, "permission denied: this needs the scope \"" + scope.word() + "\""));
     }
 
     private static void checkAccept(Route route, ApiCall call) {
@@ -273,14 +280,17 @@ public final class Api implements Handler {
             List<String> known =
                     route.parameters().stream().map(Route.Parameter::name).toList();
             if (known.contains(given)) continue;
-            String those = known.isEmpty() ? "this resource takes no parameters" : "valid parameters: " + String.join(", ", known);
+            String those = known.isEmpty()
+                    ? "this resource takes no parameters"
+                    : "valid parameters: " + String.join(", ", known);
             throw call.refuse(400, "unknown parameter \"" + shown(given) + "\"; " + those);
         }
     }
 
     private static Answer otherMethod(Request request, String allow) {
         if (request.head().method().equals("OPTIONS")) return Answer.empty(204).with("Allow", allow);
-        return Problems.of(request.head(), 405, "method not allowed; this resource supports " + allow).with("Allow", allow);
+        return Problems.of(request.head(), 405, "method not allowed; this resource supports " + allow)
+                .with("Allow", allow);
     }
 
     static String shown(String text) {

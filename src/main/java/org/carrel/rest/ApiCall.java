@@ -94,7 +94,8 @@ record ApiCall(Request request, Optional<Principal> who, Map<String, String> nam
     /// A body that is a file, whatever type the client calls it.
     byte[] file(int mostBytes) throws IOException {
         byte[] bytes = request.body().readNBytes(mostBytes + 1);
-        if (bytes.length > mostBytes) throw refuse(413, "the uploaded file is larger than the limit of " + mostBytes + " bytes");
+        if (bytes.length > mostBytes)
+            throw refuse(413, "the uploaded file is larger than the limit of " + mostBytes + " bytes");
         return bytes;
     }
 

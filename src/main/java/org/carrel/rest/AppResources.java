@@ -53,8 +53,14 @@ final class AppResources {
                                 ApiWords.APPS + "/{id}/choices",
                                 "getChoices",
                                 "List an app's start options and how soon a session would start with each option")
-                        .parameter("chosen", Type.TEXT, "the options already selected for the app's other choices, such as size=large,r=4.5")
-                        .answers(200, new Shape.ListOf(ChoiceInfo.class), "the app's choices, in the order of the settings file")
+                        .parameter(
+                                "chosen",
+                                Type.TEXT,
+                                "the options already selected for the app's other choices, such as size=large,r=4.5")
+                        .answers(
+                                200,
+                                new Shape.ListOf(ChoiceInfo.class),
+                                "the app's choices, in the order of the settings file")
                         .fails(404, "the app does not exist, or you do not have access to it")
                         .by(this::choices),
                 Route.get(ApiWords.APPS + "/{id}/logo", "getLogo", "Get an app's logo")
@@ -93,12 +99,14 @@ final class AppResources {
                 .or(() ->
                         appCatalog.machine(apiCall.name("id"), apiCall.asker()).map(this::info))
                 .map(info -> ApiCall.json(200, info))
-                .orElseThrow(() -> apiCall.refuse(404, "app not found; see " + ApiWords.APPS + " for the apps that you can start"));
+                .orElseThrow(() -> apiCall.refuse(
+                        404, "app not found; see " + ApiWords.APPS + " for the apps that you can start"));
     }
 
     private Answer choices(ApiCall apiCall) {
         App app = entryFor(apiCall.asker(), apiCall.name("id"), appCatalog)
-                .orElseThrow(() -> apiCall.refuse(404, "app not found; see " + ApiWords.APPS + " for the apps that you can start"))
+                .orElseThrow(() ->
+                        apiCall.refuse(404, "app not found; see " + ApiWords.APPS + " for the apps that you can start"))
                 .app();
         Selection chosen = Chosen.by(apiCall, app);
         SessionKey key = new SessionKey(apiCall.asker().user(), app.id(), SessionKey.DEFAULT_NAME);

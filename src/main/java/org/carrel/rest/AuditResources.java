@@ -39,11 +39,20 @@ final class AuditResources {
     List<Route> routes() {
         return List.of(Route.get(ApiWords.AUDIT, "audit", "List the audit log entries of all nodes, newest first")
                 .to(Access.ADMIN)
-                .parameter("user", Type.TEXT, "return only actions performed by this user, or performed on this user or their sessions")
-                .parameter("what", Type.TEXT, "return only these event types, separated by commas: " + String.join(", ", WHATS))
+                .parameter(
+                        "user",
+                        Type.TEXT,
+                        "return only actions performed by this user, or performed on this user or their sessions")
+                .parameter(
+                        "what",
+                        Type.TEXT,
+                        "return only these event types, separated by commas: " + String.join(", ", WHATS))
                 .parameter("day", Type.TEXT, "return only entries from this date, such as 2026-12-01")
                 .parameter("before", Type.TEXT, "to get the next page, pass the 'older' value of the previous response")
-                .parameter("most", Type.WHOLE_NUMBER, "maximum number of entries, from 1 to " + AuditQuery.MOST + "; default: " + USUAL)
+                .parameter(
+                        "most",
+                        Type.WHOLE_NUMBER,
+                        "maximum number of entries, from 1 to " + AuditQuery.MOST + "; default: " + USUAL)
                 .answers(200, new Shape.Record(AuditInfo.class), "the audit log entries")
                 .by(this::list));
     }

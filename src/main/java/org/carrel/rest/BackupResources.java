@@ -29,17 +29,27 @@ final class BackupResources {
 
     List<Route> routes() {
         return List.of(
-                Route.post(ApiWords.BACKUPS, "beginBackup", "Start a backup of the whole cluster (only through the node's local socket)")
+                Route.post(
+                                ApiWords.BACKUPS,
+                                "beginBackup",
+                                "Start a backup of the whole cluster (only through the node's local socket)")
                         .to(Access.ADMIN)
-                        .answers(201, new Shape.Record(BackupInfo.class), "the backup has started; download its pieces in order")
+                        .answers(
+                                201,
+                                new Shape.Record(BackupInfo.class),
+                                "the backup has started; download its pieces in order")
                         .fails(409, "other backups are already in progress")
                         .by(this::begin),
                 Route.get(
                                 ApiWords.BACKUPS + "/{id}/{piece}",
                                 "getBackupPiece",
-                                "Download the next piece of a backup, or retry the" + " previous piece (only through the node's local socket)")
+                                "Download the next piece of a backup, or retry the"
+                                        + " previous piece (only through the node's local socket)")
                         .to(Access.ADMIN)
-                        .answers(200, new Shape.Record(BackupPiece.class), "the requested piece of the backup; pieces are numbered from 0")
+                        .answers(
+                                200,
+                                new Shape.Record(BackupPiece.class),
+                                "the requested piece of the backup; pieces are numbered from 0")
                         .fails(409, "the backup failed or was canceled")
                         .by(this::piece));
     }
@@ -57,7 +67,8 @@ final class BackupResources {
 
     private Answer piece(ApiCall apiCall) throws InterruptedException {
         mustBeLocal(apiCall);
-        if (!apiCall.name("piece").matches("\\d{1,9}")) throw apiCall.refuse(404, "invalid backup piece number; pieces are numbered from 0");
+        if (!apiCall.name("piece").matches("\\d{1,9}"))
+            throw apiCall.refuse(404, "invalid backup piece number; pieces are numbered from 0");
         try {
             BackupDesk.Piece piece = backups.piece(apiCall.name("id"), Long.parseLong(apiCall.name("piece")));
             return ApiCall.json(200, new BackupPiece(piece.bytes(), piece.last(), piece.missing()));
@@ -69,6 +80,8 @@ final class BackupResources {
     private static void mustBeLocal(ApiCall apiCall) {
         if (apiCall.request().proof() != Proof.LOCAL)
             throw apiCall.refuse(
-                    403, "backups can only be created on the node itself; run carrel backup" + " on the node as root or as the user that Carrel runs as");
+                    403,
+                    "backups can only be created on the node itself; run carrel backup"
+                            + " on the node as root or as the user that Carrel runs as");
     }
 }

@@ -26,7 +26,8 @@ final class Chosen {
         return checked(apiCall, app, "choices", () -> {
             if (choices == null) return Selection.NONE;
             if (choices.values().stream().anyMatch(Objects::isNull))
-                throw new IllegalArgumentException("each choice must have a selected option, such as {\"size\": \"large\"}");
+                throw new IllegalArgumentException(
+                        "each choice must have a selected option, such as {\"size\": \"large\"}");
             return new Selection(choices);
         });
     }

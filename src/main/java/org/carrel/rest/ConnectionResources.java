@@ -45,11 +45,20 @@ final class ConnectionResources {
                                 "List Rserve client connections and the R process that serves each connection")
                         .to(Access.ADMIN)
                         .parameter("app", Type.TEXT, "return only connections to this app")
-                        .answers(200, new Shape.Record(ConnectionsInfo.class), "the connections, grouped by app, oldest first")
+                        .answers(
+                                200,
+                                new Shape.Record(ConnectionsInfo.class),
+                                "the connections, grouped by app, oldest first")
                         .by(this::list),
-                Route.delete(ApiWords.CONNECTIONS + "/{id}", "endConnection", "Stop the R process that serves a connection")
+                Route.delete(
+                                ApiWords.CONNECTIONS + "/{id}",
+                                "endConnection",
+                                "Stop the R process that serves a connection")
                         .to(Access.ADMIN)
-                        .answers(200, new Shape.Record(ConnectionInfo.class), "the connection as it was before its process was stopped")
+                        .answers(
+                                200,
+                                new Shape.Record(ConnectionInfo.class),
+                                "the connection as it was before its process was stopped")
                         .fails(404, "the connection does not exist")
                         .fails(503, "the node that serves the connection is not responding")
                         .by(this::end));

@@ -29,7 +29,8 @@ import org.carrel.rest.Route.Shape;
 final class CourseResources {
     private static final String ONE = ApiWords.COURSES + "/{id}";
     private static final String NONE = "the course does not exist, or you do not manage its apps";
-    private static final String FIXED = "the course is defined in the settings file, or this node does not have the gateway role";
+    private static final String FIXED =
+            "the course is defined in the settings file, or this node does not have the gateway role";
 
     private final Courses courses;
     private final History history;
@@ -45,7 +46,10 @@ final class CourseResources {
 
     List<Route> routes() {
         return List.of(
-                Route.get(ApiWords.COURSES, "listCourses", "List your courses and whether the cluster has enough capacity for them")
+                Route.get(
+                                ApiWords.COURSES,
+                                "listCourses",
+                                "List your courses and whether the cluster has enough capacity for them")
                         .answers(200, new Shape.ListOf(CourseInfo.class), "the courses, sorted by their next meeting")
                         .by(call -> ApiCall.json(
                                 200, new Items<>(mapper.infos(managed(call).toList())))),
@@ -53,11 +57,17 @@ final class CourseResources {
                                 ApiWords.COURSE_OPTIONS,
                                 "courseOptions",
                                 "List the apps and groups that you can use in a course")
-                        .answers(200, new Shape.Record(CourseOptions.class), "the apps and groups; empty if you do not manage any app")
+                        .answers(
+                                200,
+                                new Shape.Record(CourseOptions.class),
+                                "the apps and groups; empty if you do not manage any app")
                         .by(call -> ApiCall.json(200, mapper.options(call.asker()))),
                 Route.post(ApiWords.COURSES, "planCourse", "Schedule a course")
                         .takes(CourseRequest.class)
-                        .answers(201, new Shape.Record(CourseInfo.class), "the course was created and reaches all nodes within seconds")
+                        .answers(
+                                201,
+                                new Shape.Record(CourseInfo.class),
+                                "the course was created and reaches all nodes within seconds")
                         .fails(409, "this node does not have the gateway role")
                         .by(call -> save(call, 201, UUID.randomUUID().toString())),
                 Route.post(ONE, "changeCourse", "Replace the schedule of a course")
@@ -71,9 +81,18 @@ final class CourseResources {
                         .fails(404, NONE)
                         .fails(409, FIXED)
                         .by(this::delete),
-                Route.get(ONE + "/attendance", "attendance", "Get the attendance and the failed sessions of a course meeting in the last month")
-                        .parameter("week", Type.WHOLE_NUMBER, "the number of the course meeting, starting at 1; default: 1")
-                        .answers(200, new Shape.Record(AttendanceInfo.class), "the participants of the meeting and their sessions")
+                Route.get(
+                                ONE + "/attendance",
+                                "attendance",
+                                "Get the attendance and the failed sessions of a course meeting in the last month")
+                        .parameter(
+                                "week",
+                                Type.WHOLE_NUMBER,
+                                "the number of the course meeting, starting at 1; default: 1")
+                        .answers(
+                                200,
+                                new Shape.Record(AttendanceInfo.class),
+                                "the participants of the meeting and their sessions")
                         .fails(404, NONE)
                         .by(this::attendance));
     }
@@ -85,7 +104,10 @@ final class CourseResources {
             List<AppId> own = courses.appsOf(call.asker()).stream().map(App::id).toList();
             for (AppId app : course.apps())
                 if (!own.contains(app))
-                    throw call.refuse(403, "you are not a manager of the app " + app + "; ask an administrator to add you to the app's managers setting");
+                    throw call.refuse(
+                            403,
+                            "you are not a manager of the app " + app
+                                    + "; ask an administrator to add you to the app's managers setting");
             courses.book().put(changeable(call, course));
         } catch (IllegalArgumentException senseless) {
             throw call.refuse(400, String.valueOf(senseless.getMessage()));
@@ -121,7 +143,10 @@ final class CourseResources {
 
     private Course changeable(ApiCall call, Course course) {
         if (Courses.isOfSettings(course))
-            throw call.refuse(409, "this course is defined in the app's warm.calendar" + " setting; change the course in that setting");
+            throw call.refuse(
+                    409,
+                    "this course is defined in the app's warm.calendar"
+                            + " setting; change the course in that setting");
         if (!courses.isHeard().getAsBoolean())
             throw call.refuse(409, "this node does not have the gateway role; schedule the course on a gateway node");
         return course;

@@ -45,7 +45,10 @@ final class EventResources {
 
     List<Route> routes() {
         return List.of(
-                Route.get(SessionResources.ONE + "/events", "followSession", "Stream the events of a session until the session ends")
+                Route.get(
+                                SessionResources.ONE + "/events",
+                                "followSession",
+                                "Stream the events of a session until the session ends")
                         .answers(200, new Shape.Stream(), "a stream of 'session' and 'progress' events")
                         .fails(404, "the session does not exist or belongs to another user")
                         .fails(429, "too many event streams are open")
@@ -54,8 +57,12 @@ final class EventResources {
                         .answers(
                                 200,
                                 new Shape.Stream(),
-                                "a stream of 'session', 'gone', 'node' and" + " 'notices' events, starting with the current state")
-                        .parameter("all", Route.Parameter.Type.YES_OR_NO, "include the sessions of all users (administrators only)")
+                                "a stream of 'session', 'gone', 'node' and"
+                                        + " 'notices' events, starting with the current state")
+                        .parameter(
+                                "all",
+                                Route.Parameter.Type.YES_OR_NO,
+                                "include the sessions of all users (administrators only)")
                         .fails(429, "too many event streams are open")
                         .by(this::ofAll));
     }

@@ -44,7 +44,10 @@ final class EventStreams {
         Owner user = apiCall.asker().user();
         if (open.merge(user, 1, Integer::sum) > MOST_PER_USER) {
             release(user);
-            throw apiCall.refuse(429, "you have reached the limit of " + MOST_PER_USER + " open event streams; close a stream and try again");
+            throw apiCall.refuse(
+                    429,
+                    "you have reached the limit of " + MOST_PER_USER
+                            + " open event streams; close a stream and try again");
         }
         try {
             return new Answer.Events(new Watched(feed.apply(apiCall.asker()), apiCall.request(), apiCall.asker()));

@@ -33,7 +33,10 @@ final class FreshProof {
         if (credentials.isPresent())
             return check(apiCall, credentials.get()[0], credentials.get()[1]);
         Optional<String> confirmed = apiCall.head().header(ApiWords.CONFIRMATION_HEADER);
-        if (proof != Proof.COOKIE || confirmed.isEmpty()) throw needPassword(apiCall, "this request requires your user name and password;" + " send them with HTTP Basic authentication");
+        if (proof != Proof.COOKIE || confirmed.isEmpty())
+            throw needPassword(
+                    apiCall,
+                    "this request requires your user name and password;" + " send them with HTTP Basic authentication");
         Optional<String> objection = csrf.objection(apiCall.request());
         if (objection.isPresent()) throw new Refusal(Problems.named(apiCall.head(), 403, "not-meant", objection.get()));
         if (!confirmations.holds(apiCall.request(), confirmed.get()))
@@ -41,7 +44,8 @@ final class FreshProof {
                     apiCall.head(),
                     403,
                     "confirm",
-                    "re-authentication required; confirm your password at " + ApiWords.CONFIRMATION + " and try again"));
+                    "re-authentication required; confirm your password at " + ApiWords.CONFIRMATION
+                            + " and try again"));
         return apiCall.asker();
     }
 
@@ -57,7 +61,8 @@ final class FreshProof {
             case Checked.Right(var principal) -> principal;
             case Checked.Wrong() -> throw needPassword(apiCall, "incorrect user name or password");
             case Checked.Later(var wait) ->
-                throw new Refusal(Problems.retry(apiCall.head(), 429, "throttled", "too many password attempts; try again later", wait));
+                throw new Refusal(Problems.retry(
+                        apiCall.head(), 429, "throttled", "too many password attempts; try again later", wait));
             case Checked.Refused(var why) -> throw new Refusal(Problems.of(apiCall.head(), 403, why));
         };
     }

@@ -38,12 +38,24 @@ final class HistoryResources {
 
     List<Route> routes() {
         return List.of(Route.get(
-                        ApiWords.HISTORY, "history", "List sessions that ended in the last month, most recently ended first")
-                .parameter("user", Type.TEXT, "return only this user's sessions; only administrators can specify another user")
+                        ApiWords.HISTORY,
+                        "history",
+                        "List sessions that ended in the last month, most recently ended first")
+                .parameter(
+                        "user",
+                        Type.TEXT,
+                        "return only this user's sessions; only administrators can specify another user")
                 .parameter("app", Type.TEXT, "return only sessions of this app")
                 .parameter("day", Type.TEXT, "return only sessions that ended on this date, such as 2026-12-01")
-                .parameter("all", Type.YES_OR_NO, "include the sessions of all users; allowed for" + " administrators, and for an app's managers if 'app' is set")
-                .parameter("most", Type.WHOLE_NUMBER, "maximum number of sessions, from 1 to " + HistoryQuery.MOST + "; default: " + USUAL)
+                .parameter(
+                        "all",
+                        Type.YES_OR_NO,
+                        "include the sessions of all users; allowed for"
+                                + " administrators, and for an app's managers if 'app' is set")
+                .parameter(
+                        "most",
+                        Type.WHOLE_NUMBER,
+                        "maximum number of sessions, from 1 to " + HistoryQuery.MOST + "; default: " + USUAL)
                 .answers(200, new Shape.Record(HistoryInfo.class), "the sessions")
                 .by(this::list));
     }

@@ -68,13 +68,20 @@ final class HomeResources {
                         .to(Access.ADMIN)
                         .answers(200, new Shape.ListOf(HomeInfo.class), "the home directories, sorted by user")
                         .by(this::list),
-                Route.get(ONE, "getHome", "Get the location of your home directory, or of any user's if you are an administrator")
+                Route.get(
+                                ONE,
+                                "getHome",
+                                "Get the location of your home directory, or of any user's if you are an administrator")
                         .answers(200, one, "the location of the home directory")
-                        .fails(404, "the user does not exist, or you asked about another user and are not an administrator")
+                        .fails(
+                                404,
+                                "the user does not exist, or you asked about another user and are not an administrator")
                         .by(this::one),
                 Route.post(ONE + "/restore", "restoreHome", "Restore a user's home directory from its newest replica")
                         .answers(200, one, "the restored home directory, now on the node that stored the replica")
-                        .fails(404, "the user does not exist, or you asked about another user and are not an administrator")
+                        .fails(
+                                404,
+                                "the user does not exist, or you asked about another user and are not an administrator")
                         .fails(409, "the home directory has no replica, or its current node is still reachable")
                         .by(this::restore),
                 Route.post(ONE + "/move", "moveHome", "Move a user's home directory to another node")
@@ -208,7 +215,8 @@ final class HomeResources {
     }
 
     private Answer move(ApiCall apiCall) throws IOException, InterruptedException {
-        if (own.isEmpty()) throw apiCall.refuse(409, "home directories are shared by all nodes and do not need to be moved");
+        if (own.isEmpty())
+            throw apiCall.refuse(409, "home directories are shared by all nodes and do not need to be moved");
         Owner user = user(apiCall);
         mustBeKnown(apiCall, user);
         HomeMoveRequest wanted = apiCall.body(HomeMoveRequest.class);
@@ -218,7 +226,8 @@ final class HomeResources {
         try {
             answer = nodes.at(to).homes().fetch(user, files);
         } catch (IOException silent) {
-            throw apiCall.refuse(503, to + " is not responding; try again when the node is back up (" + silent.getMessage() + ")");
+            throw apiCall.refuse(
+                    503, to + " is not responding; try again when the node is back up (" + silent.getMessage() + ")");
         }
         audit.note(Entry.of(
                         What.HOME_MOVE,

@@ -50,7 +50,9 @@ final class InvitationResources {
     private Answer invite(ApiCall apiCall) throws IOException {
         if (apiCall.request().proof() != Proof.LOCAL)
             throw apiCall.refuse(
-                    403, "join tokens can only be created on the node itself; run carrel" + " invite on the node as root or as the user that Carrel runs as");
+                    403,
+                    "join tokens can only be created on the node itself; run carrel"
+                            + " invite on the node as root or as the user that Carrel runs as");
         InvitationRequest wanted = apiCall.body(InvitationRequest.class);
         long seconds = Optional.ofNullable(wanted.expiresIn()).orElse(USUAL_SECONDS);
         if (seconds < LEAST_SECONDS || seconds > MOST_SECONDS)
@@ -71,7 +73,8 @@ final class InvitationResources {
                 yield ApiCall.json(201, new InvitationAnswer(token.text(), token.expires(), roles))
                         .with("Cache-Control", "no-store");
             }
-            case Invited.Crowded() -> throw apiCall.refuse(429, "too many join tokens are still valid; wait until some of them expire");
+            case Invited.Crowded() ->
+                throw apiCall.refuse(429, "too many join tokens are still valid; wait until some of them expire");
             case Invited.Impossible(var why) -> throw apiCall.refuse(409, why);
         };
     }

@@ -20,7 +20,10 @@ record MachineAccountResources(Views views, Nodes nodes) {
     private static final String ALL = ApiWords.USERS + "/{user}/accounts";
 
     List<Route> routes() {
-        return List.of(Route.get(ALL, "listMachineAccounts", "List the operating system account that a user's sessions would run as on each node")
+        return List.of(Route.get(
+                        ALL,
+                        "listMachineAccounts",
+                        "List the operating system account that a user's sessions would run as on each node")
                 .to(Access.ADMIN)
                 .answers(200, new Shape.ListOf(MachineAccountInfo.class), "one account for each node")
                 .fails(400, "the user name is invalid")
@@ -32,7 +35,8 @@ record MachineAccountResources(Views views, Nodes nodes) {
         Nodes.Heard<String> heard = nodes.all(views.current(), PATIENCE, node -> node.account(user));
         List<MachineAccountInfo> all = new ArrayList<>();
         heard.answers().forEach((node, account) -> all.add(new MachineAccountInfo(node.value(), account)));
-        heard.silent().forEach(node -> all.add(new MachineAccountInfo(node.value(), "unknown (the node is not responding)")));
+        heard.silent()
+                .forEach(node -> all.add(new MachineAccountInfo(node.value(), "unknown (the node is not responding)")));
         return ApiCall.json(200, new Items<>(all));
     }
 }

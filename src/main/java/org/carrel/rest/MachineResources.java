@@ -46,14 +46,22 @@ final class MachineResources {
                         .answers(200, new Shape.ListOf(MachineInfo.class), "your machines, at most one for each app")
                         .fails(503, "the node that manages the machine pool is not responding")
                         .by(this::list),
-                Route.get(ONE + "/events", "followMachine", "Wait in line for a cloud machine; you keep your place while this event stream is open")
+                Route.get(
+                                ONE + "/events",
+                                "followMachine",
+                                "Wait in line for a cloud machine; you keep your place while this event stream is open")
                         .answers(
-                                200, new Shape.Stream(), "a stream of 'waiting' events, followed by an 'over' event when the wait ends")
+                                200,
+                                new Shape.Stream(),
+                                "a stream of 'waiting' events, followed by an 'over' event when the wait ends")
                         .fails(404, "the app does not exist, or you do not have access to it")
                         .fails(429, "too many event streams are open")
                         .by(this::follow),
                 Route.delete(ONE, "giveMachineBack", "Release your cloud machine, or stop waiting for a machine")
-                        .answers(204, new Shape.Nothing(), "the machine is terminated, and any unsaved work on it is lost")
+                        .answers(
+                                204,
+                                new Shape.Nothing(),
+                                "the machine is terminated, and any unsaved work on it is lost")
                         .fails(404, "the app does not exist, or you do not have access to it")
                         .fails(503, "the node that manages the machine pool is not responding")
                         .by(this::giveBack));
@@ -131,10 +139,12 @@ final class MachineResources {
     private MachineApp app(ApiCall apiCall) {
         return appCatalog
                 .machine(apiCall.name("app"), apiCall.asker())
-                .orElseThrow(() -> apiCall.refuse(404, "app not found; see " + ApiWords.APPS + " for the apps that you can start"));
+                .orElseThrow(() -> apiCall.refuse(
+                        404, "app not found; see " + ApiWords.APPS + " for the apps that you can start"));
     }
 
     private static Refusal silent(ApiCall apiCall) {
-        return apiCall.refuse(503, "the server that manages the cloud machines is not responding; try again in a moment");
+        return apiCall.refuse(
+                503, "the server that manages the cloud machines is not responding; try again in a moment");
     }
 }

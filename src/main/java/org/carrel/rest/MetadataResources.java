@@ -82,7 +82,8 @@ final class MetadataResources {
             Metadata now = nodes.at(node).change(change);
             return ApiCall.json(200, new MetadataInfo(node.value(), new TreeMap<>(now.entries())));
         } catch (IOException silent) {
-            throw apiCall.refuse(503, node + " is not responding; try again when the node is back up (" + silent.getMessage() + ")");
+            throw apiCall.refuse(
+                    503, node + " is not responding; try again when the node is back up (" + silent.getMessage() + ")");
         } catch (IllegalArgumentException tooMany) {
             throw apiCall.refuse(409, String.valueOf(tooMany.getMessage()));
         }

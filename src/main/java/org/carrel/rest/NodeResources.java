@@ -74,7 +74,10 @@ final class NodeResources {
                         .answers(200, one, "the node")
                         .fails(404, "the node does not exist")
                         .by(this::one),
-                Route.post(ONE + "/drain", "drainNode", "Drain a node: it accepts no new sessions, and existing sessions keep running")
+                Route.post(
+                                ONE + "/drain",
+                                "drainNode",
+                                "Drain a node: it accepts no new sessions, and existing sessions keep running")
                         .to(Access.ADMIN)
                         .answers(200, one, "the node")
                         .fails(404, "the node does not exist")
@@ -86,19 +89,28 @@ final class NodeResources {
                         .fails(404, "the node does not exist")
                         .fails(503, "the node is not responding")
                         .by(apiCall -> drain(apiCall, false)),
-                Route.post(ONE + "/forget", "forgetNode", "Remove a permanently offline node from the cluster's node list")
+                Route.post(
+                                ONE + "/forget",
+                                "forgetNode",
+                                "Remove a permanently offline node from the cluster's node list")
                         .to(Access.ADMIN)
                         .takes(ForgetRequest.class)
                         .answers(202, one, "the node, which all other nodes will remove from their lists shortly")
                         .fails(404, "the node does not exist")
-                        .fails(409, "the node is still reachable, or 'revoke' was" + " requested and this node cannot revoke other nodes")
+                        .fails(
+                                409,
+                                "the node is still reachable, or 'revoke' was"
+                                        + " requested and this node cannot revoke other nodes")
                         .by(this::forget),
                 Route.get(ApiWords.TIMELINE, "timeline", "List recent node events, newest first")
                         .answers(200, new Shape.ListOf(HappenedInfo.class), "at most " + NodeTimeline.MOST + " events")
                         .by(_ -> ApiCall.json(200, new Items<>(nodeTimeline.happened()))),
                 Route.get(ApiWords.GUESTS, "listGuests", "List users who work on the nodes outside of Carrel sessions")
                         .to(Access.ADMIN)
-                        .answers(200, new Shape.ListOf(GuestInfo.class), "the users who are signed in directly to RStudio Server")
+                        .answers(
+                                200,
+                                new Shape.ListOf(GuestInfo.class),
+                                "the users who are signed in directly to RStudio Server")
                         .by(_ -> ApiCall.json(200, new Items<>(guests(views.current())))),
                 Route.get(ApiWords.TROUBLES, "listTroubles", "List problems that need an administrator's attention")
                         .to(Access.ADMIN)
@@ -148,7 +160,8 @@ final class NodeResources {
         if (Boolean.TRUE.equals(apiCall.body(ForgetRequest.class).revoke())) return shutOut(apiCall, other);
         if (other.isEmpty()) {
             NodeFacts own = node(apiCall);
-            throw apiCall.refuse(409, own.name() + " is the node that received this request; a node cannot remove itself");
+            throw apiCall.refuse(
+                    409, own.name() + " is the node that received this request; a node cannot remove itself");
         }
         NodeName name = other.get().name();
         return switch (members.forget(name)) {
@@ -160,7 +173,9 @@ final class NodeResources {
             }
             case Forgot.Reachable() ->
                 throw apiCall.refuse(
-                        409, name + " is still reachable (state: " + other.get().state().word() + "); stop Carrel on that node first");
+                        409,
+                        name + " is still reachable (state: "
+                                + other.get().state().word() + "); stop Carrel on that node first");
             case Forgot.Unknown() -> throw apiCall.refuse(404, UnknownNames.noNode(views.current()));
         };
     }
@@ -179,7 +194,10 @@ final class NodeResources {
                 yield ApiCall.json(202, other.isPresent() ? info(other.get()) : folding.unknown(one.name()));
             }
             case ShutOuts.Answer.Unknown() ->
-                throw apiCall.refuse(404, UnknownNames.noNode(views.current()) + "; for a node that is no longer listed, use its ID from the log");
+                throw apiCall.refuse(
+                        404,
+                        UnknownNames.noNode(views.current())
+                                + "; for a node that is no longer listed, use its ID from the log");
             case ShutOuts.Answer.Impossible(var why) -> throw apiCall.refuse(409, why);
         };
     }
@@ -204,9 +222,14 @@ final class NodeResources {
         try {
             nodes.at(name).drain(on);
         } catch (IOException silent) {
-            throw apiCall.refuse(503, name + " is not responding; try again when the node is back up (" + silent.getMessage() + ")");
+            throw apiCall.refuse(
+                    503, name + " is not responding; try again when the node is back up (" + silent.getMessage() + ")");
         }
-        LOG.info("node drain state changed node={} on={} by={}", name, on, apiCall.asker().user());
+        LOG.info(
+                "node drain state changed node={} on={} by={}",
+                name,
+                on,
+                apiCall.asker().user());
         audit.note(Entry.of(What.NODE_DRAIN, apiCall.asker().user(), on ? "on" : "off")
                 .with("node", name)
                 .asked(apiCall.head()));

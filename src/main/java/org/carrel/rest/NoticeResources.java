@@ -28,15 +28,27 @@ final class NoticeResources {
     List<Route> routes() {
         return List.of(
                 Route.get(ApiWords.NOTICES, "listNotices", "List the notices that are currently shown to all users")
-                        .answers(200, new Shape.ListOf(NoticeInfo.class), "the current announcement, followed by the notices from the settings file")
+                        .answers(
+                                200,
+                                new Shape.ListOf(NoticeInfo.class),
+                                "the current announcement, followed by the notices from the settings file")
                         .by(_ -> ApiCall.json(200, new Items<>(infos(notices)))),
-                Route.post(ApiWords.NOTICES, "announce", "Show an announcement to all users, replacing the previous announcement")
+                Route.post(
+                                ApiWords.NOTICES,
+                                "announce",
+                                "Show an announcement to all users, replacing the previous announcement")
                         .to(Access.ADMIN)
                         .takes(NoticeInfo.class)
-                        .answers(200, new Shape.Record(NoticeInfo.class), "the announcement, which all gateways show within seconds")
+                        .answers(
+                                200,
+                                new Shape.Record(NoticeInfo.class),
+                                "the announcement, which all gateways show within seconds")
                         .fails(409, "this node does not have the gateway role")
                         .by(this::announce),
-                Route.delete(ApiWords.NOTICES, "takeNoticeBack", "Remove the current announcement; notices from the settings file remain")
+                Route.delete(
+                                ApiWords.NOTICES,
+                                "takeNoticeBack",
+                                "Remove the current announcement; notices from the settings file remain")
                         .to(Access.ADMIN)
                         .answers(204, new Shape.Nothing(), "the announcement was removed")
                         .fails(409, "this node does not have the gateway role")

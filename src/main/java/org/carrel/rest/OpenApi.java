@@ -192,11 +192,16 @@ final class OpenApi {
     private static List<Outcome> sharedErrors(Route route) {
         List<Outcome> shared = new ArrayList<>();
         Route.Shape trouble = new Route.Shape.Trouble();
-        shared.add(new Outcome(400, "a parameter or the request body is invalid; the 'detail' field says which", trouble));
+        shared.add(
+                new Outcome(400, "a parameter or the request body is invalid; the 'detail' field says which", trouble));
         if (route.access() != Access.ANYONE) shared.add(new Outcome(401, "authentication is required", trouble));
         if (route.access() != Access.ANYONE)
-            shared.add(new Outcome(403, "permission denied, or the request failed the cross-site request forgery (CSRF) check", trouble));
-        if (!route.produces().isEmpty()) shared.add(new Outcome(406, "the Accept header does not allow the media type of this resource", trouble));
+            shared.add(new Outcome(
+                    403,
+                    "permission denied, or the request failed the cross-site request forgery (CSRF) check",
+                    trouble));
+        if (!route.produces().isEmpty())
+            shared.add(new Outcome(406, "the Accept header does not allow the media type of this resource", trouble));
         if (route.takes().isPresent()) {
             shared.add(new Outcome(413, "the request body is too large", trouble));
             shared.add(new Outcome(415, "the request body is not JSON", trouble));

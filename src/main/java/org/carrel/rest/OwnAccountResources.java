@@ -35,19 +35,31 @@ final class OwnAccountResources {
 
     List<Route> routes() {
         return List.of(
-                Route.post(ApiWords.CONFIRMATION, "confirm", "Confirm your password in the browser before a sensitive change, such as editing users")
+                Route.post(
+                                ApiWords.CONFIRMATION,
+                                "confirm",
+                                "Confirm your password in the browser before a sensitive change, such as editing users")
                         .takes(ConfirmationRequest.class)
-                        .answers(200, new Shape.Record(ConfirmationAnswer.class), "a confirmation value to send with the requests that make the change")
+                        .answers(
+                                200,
+                                new Shape.Record(ConfirmationAnswer.class),
+                                "a confirmation value to send with the requests that make the change")
                         .fails(409, "the request was not authenticated with a browser cookie")
                         .fails(429, "too many password attempts; the Retry-After header says when to try again")
                         .by(this::confirm),
                 Route.post(ApiWords.OWN_SIGN_OUTS, "signOutElsewhere", "Sign out of all your other browsers")
-                        .answers(204, new Shape.Nothing(), "your other browsers must sign in again; your tokens and sessions are not affected")
+                        .answers(
+                                204,
+                                new Shape.Nothing(),
+                                "your other browsers must sign in again; your tokens and sessions are not affected")
                         .by(this::signOutElsewhere),
                 Route.post(ApiWords.OWN_PASSWORD, "changePassword", "Change your password")
                         .to(Access.PASSWORD)
                         .takes(PasswordRequest.class)
-                        .answers(204, new Shape.Nothing(), "the password was changed, and your other browsers are signed out")
+                        .answers(
+                                204,
+                                new Shape.Nothing(),
+                                "the password was changed, and your other browsers are signed out")
                         .fails(409, "your password is managed elsewhere; the 'detail' field says where")
                         .fails(429, "too many password attempts; the Retry-After header says when to try again")
                         .by(this::changePassword));
@@ -55,7 +67,10 @@ final class OwnAccountResources {
 
     private Answer confirm(ApiCall apiCall) throws IOException, InterruptedException {
         if (apiCall.request().proof() != Proof.COOKIE)
-            throw apiCall.refuse(409, "password confirmation is only for browsers; API clients must send the user" + " name and password with the request itself (HTTP Basic authentication)");
+            throw apiCall.refuse(
+                    409,
+                    "password confirmation is only for browsers; API clients must send the user"
+                            + " name and password with the request itself (HTTP Basic authentication)");
         ConfirmationRequest given = apiCall.body(ConfirmationRequest.class);
         UserId asker = apiCall.asker().person();
         String typed =
@@ -116,6 +131,7 @@ final class OwnAccountResources {
     }
 
     private static Refusal inFile(ApiCall apiCall) {
-        return apiCall.refuse(409, "your password is set in the users file; ask an administrator to change it in that file");
+        return apiCall.refuse(
+                409, "your password is set in the users file; ask an administrator to change it in that file");
     }
 }

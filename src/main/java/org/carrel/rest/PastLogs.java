@@ -18,7 +18,8 @@ record PastLogs(History history, Nodes nodes) {
         try {
             return nodes.at(past.node()).log(past.id(), lines);
         } catch (IOException unreached) {
-            return List.of("(the log is unavailable because the session's server is not responding: " + unreached.getMessage() + ")");
+            return List.of("(the log is unavailable because the session's server is not responding: "
+                    + unreached.getMessage() + ")");
         }
     }
 }

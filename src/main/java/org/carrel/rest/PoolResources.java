@@ -44,14 +44,23 @@ final class PoolResources {
                         .fails(404, "the pool does not exist")
                         .fails(503, "the node that manages the machine pool is not responding")
                         .by(apiCall -> now(apiCall, 200)),
-                change("resize", "resizePool", "Resize a pool; the new size applies until the size in the settings file changes")
+                change(
+                                "resize",
+                                "resizePool",
+                                "Resize a pool; the new size applies until the size in the settings file changes")
                         .takes(PoolSizeRequest.class)
                         .by(this::resize),
-                change("drain", "drainPool", "Drain a pool: stop assigning its machines, and terminate each machine once it is unused")
+                change(
+                                "drain",
+                                "drainPool",
+                                "Drain a pool: stop assigning its machines, and terminate each machine once it is unused")
                         .by(apiCall -> drain(apiCall, true)),
                 change("undrain", "undrainPool", "Let a drained pool assign machines to users again")
                         .by(apiCall -> drain(apiCall, false)),
-                change("slots/{slot}/retire", "retireMachine", "Terminate a pool machine, either immediately or once it is unused")
+                change(
+                                "slots/{slot}/retire",
+                                "retireMachine",
+                                "Terminate a pool machine, either immediately or once it is unused")
                         .takes(RetireRequest.class)
                         .by(this::retire));
     }
@@ -59,7 +68,10 @@ final class PoolResources {
     private static Route.Builder change(String verb, String id, String summary) {
         return Route.post(ONE + "/" + verb, id, summary)
                 .to(Access.ADMIN)
-                .answers(202, new Shape.Record(PoolInfo.class), "the change has started; the response contains the current state of the pool")
+                .answers(
+                        202,
+                        new Shape.Record(PoolInfo.class),
+                        "the change has started; the response contains the current state of the pool")
                 .fails(404, "the pool or the slot does not exist")
                 .fails(503, "the node that manages the machine pool is not responding");
     }
@@ -146,6 +158,7 @@ final class PoolResources {
     }
 
     private static Refusal silent(ApiCall apiCall, String why) {
-        return apiCall.refuse(503, "the node that manages the pools is not responding; try again in a moment (" + why + ")");
+        return apiCall.refuse(
+                503, "the node that manages the pools is not responding; try again in a moment (" + why + ")");
     }
 }

@@ -74,53 +74,90 @@ final class PublishedResources {
                         .to(Access.USE_OR_PUBLISH)
                         .answers(200, new Shape.ListOf(PublishedSummary.class), "the published apps, oldest first")
                         .by(this::list),
-                Route.post(ApiWords.PUBLISHED, "createPublished", "Create an empty published app with you as its only owner")
+                Route.post(
+                                ApiWords.PUBLISHED,
+                                "createPublished",
+                                "Create an empty published app with you as its only owner")
                         .to(Access.PUBLISH)
                         .takes(PublishedNamesRequest.class)
                         .answers(201, APP, "the app")
-                        .fails(409, "you already own an app with this name, there are too many published apps, or " + UNHEARD)
+                        .fails(
+                                409,
+                                "you already own an app with this name, there are too many published apps, or "
+                                        + UNHEARD)
                         .by(refusing(this::create)),
                 Route.get(ONE, "showPublished", "Get a published app and its versions")
                         .to(Access.USE_OR_PUBLISH)
                         .answers(200, APP, "the app")
                         .fails(404, NONE)
                         .by(refusing(call -> answer(named(call)))),
-                changing(Route.delete(ONE, "deletePublished", "Permanently delete a published app and stop its sessions"))
+                changing(Route.delete(
+                                ONE, "deletePublished", "Permanently delete a published app and stop its sessions"))
                         .answers(204, new Shape.Nothing(), "the app was deleted, including its versions and variables")
                         .by(refusing(this::delete)),
-                changing(Route.post(ONE + "/versions", "uploadVersion", "Upload a new version of an app as a tar.gz archive that contains manifest.json"))
+                changing(Route.post(
+                                ONE + "/versions",
+                                "uploadVersion",
+                                "Upload a new version of an app as a tar.gz archive that contains manifest.json"))
                         .takesFile("application/gzip")
-                        .answers(201, new Shape.Record(PublishedVersion.class), "the version was stored; create a deployment to build it")
+                        .answers(
+                                201,
+                                new Shape.Record(PublishedVersion.class),
+                                "the version was stored; create a deployment to build it")
                         .fails(413, "the upload is larger than the publishing.size setting allows")
                         .fails(507, "there is not enough disk space for the upload")
                         .by(refusing(this::upload)),
-                changing(Route.post(ONE + "/deployments", "deployVersion", "Deploy a version of an app, either live or as a preview"))
+                changing(Route.post(
+                                ONE + "/deployments",
+                                "deployVersion",
+                                "Deploy a version of an app, either live or as a preview"))
                         .takes(PublishedDeploymentRequest.class)
-                        .answers(202, new Shape.Record(PublishedDeployment.class), "the deployment, which is already finished if the version was built earlier")
+                        .answers(
+                                202,
+                                new Shape.Record(PublishedDeployment.class),
+                                "the deployment, which is already finished if the version was built earlier")
                         .by(refusing(this::deploy)),
                 Route.get(ONE + "/deployments/{id}", "deploymentLog", "Get the status and the log of a deployment")
                         .to(Access.USE_OR_PUBLISH)
-                        .parameter("first", Type.WHOLE_NUMBER, "the number of the first log line to return, starting at 0")
-                        .parameter("wait", Type.WHOLE_NUMBER, "how many seconds to wait for new log lines or for the deployment to finish; at most 5")
-                        .answers(200, new Shape.Record(PublishedLog.class), "the status and log lines; repeat the request while the deployment is running")
+                        .parameter(
+                                "first", Type.WHOLE_NUMBER, "the number of the first log line to return, starting at 0")
+                        .parameter(
+                                "wait",
+                                Type.WHOLE_NUMBER,
+                                "how many seconds to wait for new log lines or for the deployment to finish; at most 5")
+                        .answers(
+                                200,
+                                new Shape.Record(PublishedLog.class),
+                                "the status and log lines; repeat the request while the deployment is running")
                         .fails(404, NONE + ", or the deployment does not exist")
                         .fails(409, UNHEARD)
                         .by(refusing(this::log)),
                 changing(Route.post(
-                                ONE + "/permissions", "permitPublished", "Set the owners of a published app and who can open it"))
+                                ONE + "/permissions",
+                                "permitPublished",
+                                "Set the owners of a published app and who can open it"))
                         .takes(PublishedPermissionsRequest.class)
                         .answers(200, APP, "the updated app")
                         .by(refusing(this::permit)),
-                changing(Route.post(ONE + "/variables", "setVariables", "Set or remove an app's secret variables; changes apply to new sessions"))
+                changing(Route.post(
+                                ONE + "/variables",
+                                "setVariables",
+                                "Set or remove an app's secret variables; changes apply to new sessions"))
                         .takes(PublishedVariablesRequest.class)
                         .answers(200, APP, "the updated app")
                         .by(refusing(this::setVariables)),
                 changing(Route.post(
-                                ONE + "/title", "renamePublished", "Rename a published app; its URL does not change after the first deployment"))
+                                ONE + "/title",
+                                "renamePublished",
+                                "Rename a published app; its URL does not change after the first deployment"))
                         .takes(PublishedNamesRequest.class)
                         .answers(200, APP, "the updated app")
                         .by(refusing(this::rename)),
-                changing(Route.post(ONE + "/trust", "trustPublished", "Mark a published app as trusted to run under the portal's host name (administrators only)"))
+                changing(
+                                Route.post(
+                                        ONE + "/trust",
+                                        "trustPublished",
+                                        "Mark a published app as trusted to run under the portal's host name (administrators only)"))
                         .takes(PublishedTrustRequest.class)
                         .answers(200, APP, "the updated app")
                         .by(refusing(this::trust)));
@@ -184,7 +221,9 @@ final class PublishedResources {
                 .filter(it -> it.number() == number)
                 .findFirst()
                 .orElseThrow(() -> call.refuse(
-                        404, "app version not found; only the newest " + VersionHistory.VERSIONS_KEPT + " versions are kept"))
+                        404,
+                        "app version not found; only the newest " + VersionHistory.VERSIONS_KEPT
+                                + " versions are kept"))
                 .id();
     }
 
@@ -227,8 +266,8 @@ final class PublishedResources {
                 .limit(NAMED_MOST)
                 .collect(Collectors.joining(", "));
         if (!unknown.isEmpty())
-            throw new IllegalArgumentException(
-                    "user not found: " + unknown + "; to give access to users who have never signed in, add their group instead");
+            throw new IllegalArgumentException("user not found: " + unknown
+                    + "; to give access to users who have never signed in, add their group instead");
         return names.stream().map(UserId::new).collect(Collectors.toSet());
     }
 
@@ -238,7 +277,8 @@ final class PublishedResources {
         for (String name : texts(Objects.requireNonNullElse(wanted.remove(), List.of())))
             changes.put(name, Optional.empty());
         Objects.requireNonNullElse(wanted.set(), Map.<String, String>of()).forEach((name, value) -> {
-            if (value == null) throw call.refuse(400, "set: each value must be a string; use \"remove\" to delete a variable");
+            if (value == null)
+                throw call.refuse(400, "set: each value must be a string; use \"remove\" to delete a variable");
             changes.put(name, Optional.of(new SecretValue(value)));
         });
         return answer(publishing.setVariables(asker(call), call.name("app"), changes));

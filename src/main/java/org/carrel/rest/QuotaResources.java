@@ -70,14 +70,25 @@ final class QuotaResources {
     List<Route> routes() {
         Shape one = new Shape.Record(QuotaInfo.class);
         return List.of(
-                Route.get(ApiWords.QUOTAS, "listQuotas", "List users' quotas and current usage, starting with users who have reached a limit")
+                Route.get(
+                                ApiWords.QUOTAS,
+                                "listQuotas",
+                                "List users' quotas and current usage, starting with users who have reached a limit")
                         .to(Access.ADMIN)
-                        .parameter("limited", Type.YES_OR_NO, "return only users who cannot start another session because of a quota")
-                        .answers(200, new Shape.ListOf(QuotaInfo.class), "the quotas of all users who have a session, a quota grant or recorded session time")
+                        .parameter(
+                                "limited",
+                                Type.YES_OR_NO,
+                                "return only users who cannot start another session because of a quota")
+                        .answers(
+                                200,
+                                new Shape.ListOf(QuotaInfo.class),
+                                "the quotas of all users who have a session, a quota grant or recorded session time")
                         .by(this::list),
                 Route.get(ONE, "getQuota", "Get your quota and usage, or those of any user if you are an administrator")
                         .answers(200, one, "the user's limits, session time used this week, and quota grants")
-                        .fails(404, "the user does not exist, or you asked about another user and are not an administrator")
+                        .fails(
+                                404,
+                                "the user does not exist, or you asked about another user and are not an administrator")
                         .by(this::one),
                 Route.post(ONE + "/grants", "grantMore", "Grant a user a temporary quota increase")
                         .to(Access.ADMIN)
@@ -182,7 +193,9 @@ final class QuotaResources {
                     forget(apiCall, node.getKey(), id);
                     found = true;
                 }
-        if (!found) throw apiCall.refuse(404, "quota grant not found; see " + ApiWords.QUOTAS + "/" + user + " for the user's grants");
+        if (!found)
+            throw apiCall.refuse(
+                    404, "quota grant not found; see " + ApiWords.QUOTAS + "/" + user + " for the user's grants");
         audit.note(Entry.of(What.QUOTA_GRANT, apiCall.asker().user(), "ended")
                 .with("to", user)
                 .with("grant", id)
@@ -194,7 +207,8 @@ final class QuotaResources {
         try {
             nodes.at(node).change(Metadata.Change.remove(Grant.key(id)));
         } catch (IOException silent) {
-            throw apiCall.refuse(503, node + " stores this quota grant and is not responding; try again when the node is back up");
+            throw apiCall.refuse(
+                    503, node + " stores this quota grant and is not responding; try again when the node is back up");
         }
     }
 

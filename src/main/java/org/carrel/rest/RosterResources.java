@@ -39,12 +39,19 @@ final class RosterResources {
     }
 
     List<Route> routes() {
-        return List.of(Route.post(ApiWords.ROSTER, "importUsers", "Import users from a class list (CSV) or a users file")
+        return List.of(Route.post(
+                        ApiWords.ROSTER, "importUsers", "Import users from a class list (CSV) or a users file")
                 .to(Access.ADMIN_PASSWORD)
                 .takesFile("text/csv")
-                .parameter("apply", Parameter.Type.YES_OR_NO, "apply the import; without this parameter, the response is only a preview")
+                .parameter(
+                        "apply",
+                        Parameter.Type.YES_OR_NO,
+                        "apply the import; without this parameter, the response is only a preview")
                 .parameter("groups", Parameter.Type.TEXT, "groups to add all imported users to, separated by commas")
-                .parameter("mail", Parameter.Type.YES_OR_NO, "email the invitation links to the addresses in the class list")
+                .parameter(
+                        "mail",
+                        Parameter.Type.YES_OR_NO,
+                        "email the invitation links to the addresses in the class list")
                 .answers(200, new Shape.Record(RosterInfo.class), "the import result for each line of the file")
                 .fails(409, "no mail server is configured")
                 .fails(413, "the uploaded file is too large")
@@ -56,7 +63,9 @@ final class RosterResources {
         boolean mail = apiCall.flag("mail");
         if (mail && users.post().isEmpty())
             throw apiCall.refuse(
-                    409, "no mail server is configured; set mail.server in the settings" + " file, or give the invitation links to the users yourself");
+                    409,
+                    "no mail server is configured; set mail.server in the settings"
+                            + " file, or give the invitation links to the users yourself");
         Set<String> groups = UserResources.groups(
                 apiCall,
                 List.of(apiCall.parameter("groups").map(it -> it.split(",")).orElse(new String[0])));

@@ -72,9 +72,16 @@ final class ServiceResources {
                 Route.post(ONE, "launchService", "Set the number of replicas of a service")
                         .to(Access.ADMIN)
                         .takes(LaunchRequest.class)
-                        .answers(200, new Shape.Stream(), "a stream of 'step' events until the launch finishes;" + " the launch continues if the client disconnects")
+                        .answers(
+                                200,
+                                new Shape.Stream(),
+                                "a stream of 'step' events until the launch finishes;"
+                                        + " the launch continues if the client disconnects")
                         .fails(404, "the service does not exist")
-                        .fails(409, "another launch of this service is in progress on this node," + " or the service has a fixed per-node replica count")
+                        .fails(
+                                409,
+                                "another launch of this service is in progress on this node,"
+                                        + " or the service has a fixed per-node replica count")
                         .fails(429, "too many event streams are open")
                         .by(this::launch));
     }
@@ -98,12 +105,16 @@ final class ServiceResources {
         if (perNode > 0)
             throw apiCall.refuse(
                     409,
-                    "the per-node setting runs " + perNode + " replica(s) of " + app.id() + " on every node; change per-node in the settings file, or" + " exclude a node with carrel meta NODE service." + app.id() + "=off");
+                    "the per-node setting runs " + perNode + " replica(s) of " + app.id()
+                            + " on every node; change per-node in the settings file, or"
+                            + " exclude a node with carrel meta NODE service." + app.id() + "=off");
         return eventStreams.open(apiCall, asker -> {
             Feed<Step> steps = serviceLauncher
                     .launch(app.id(), copies)
-                    .orElseThrow(
-                            () -> apiCall.refuse(409, "another launch of " + app.id() + " is in progress on this node; wait for that launch to finish"));
+                    .orElseThrow(() -> apiCall.refuse(
+                            409,
+                            "another launch of " + app.id()
+                                    + " is in progress on this node; wait for that launch to finish"));
             LOG.info("service launch requested app={} copies={} by={}", app.id(), copies, asker.user());
             audit.note(Entry.of(What.SERVICE_LAUNCH, asker.user(), Entry.OK)
                     .with("app", app.id())
@@ -120,7 +131,9 @@ final class ServiceResources {
                 .filter(app -> app.id().value().equals(id) && app.service().isPresent())
                 .findFirst()
                 .orElseThrow(() -> apiCall.refuse(
-                        404, "service not found in this node's catalog; see " + ApiWords.SERVICES + " for the available services"));
+                        404,
+                        "service not found in this node's catalog; see " + ApiWords.SERVICES
+                                + " for the available services"));
     }
 
     private ServiceInfo info(App app) {

@@ -79,31 +79,58 @@ final class SessionResources {
     List<Route> routes() {
         Shape one = new Shape.Record(SessionInfo.class);
         return List.of(
-                Route.get(ApiWords.SESSIONS, "listSessions", "List your sessions, newest first, including recently ended sessions")
-                        .parameter("owner", Type.TEXT, "return only this user's sessions; only administrators can specify another user")
+                Route.get(
+                                ApiWords.SESSIONS,
+                                "listSessions",
+                                "List your sessions, newest first, including recently ended sessions")
+                        .parameter(
+                                "owner",
+                                Type.TEXT,
+                                "return only this user's sessions; only administrators can specify another user")
                         .parameter("app", Type.TEXT, "return only sessions of this app")
-                        .parameter("state", Type.TEXT, "return only sessions in this state: reserved, starting, ready, draining or ended")
+                        .parameter(
+                                "state",
+                                Type.TEXT,
+                                "return only sessions in this state: reserved, starting, ready, draining or ended")
                         .parameter(
                                 "all",
                                 Type.YES_OR_NO,
-                                "include the sessions of all users; allowed for" + " administrators, and for an app's managers if 'app' is set")
+                                "include the sessions of all users; allowed for"
+                                        + " administrators, and for an app's managers if 'app' is set")
                         .answers(200, new Shape.ListOf(SessionInfo.class), "the sessions")
                         .by(this::list),
-                Route.post(ApiWords.SESSIONS, "startSession", "Start a session of an app, or return your existing session")
+                Route.post(
+                                ApiWords.SESSIONS,
+                                "startSession",
+                                "Start a session of an app, or return your existing session")
                         .takes(StartRequest.class)
                         .answers(201, one, "the session is starting; follow its event stream until it is ready")
                         .answers(200, one, "the session already exists")
-                        .fails(400, "a selected option is not available; the 'detail' field lists the available options")
+                        .fails(
+                                400,
+                                "a selected option is not available; the 'detail' field lists the available options")
                         .fails(404, "the app or the node does not exist, or you do not have access to the app")
-                        .fails(409, "the app cannot be started on this cluster, or you have" + " reached your quota; the 'detail' field says what to do")
-                        .fails(503, "the nodes are full or draining, or you are waiting in" + " line; the Retry-After header says when to try again")
+                        .fails(
+                                409,
+                                "the app cannot be started on this cluster, or you have"
+                                        + " reached your quota; the 'detail' field says what to do")
+                        .fails(
+                                503,
+                                "the nodes are full or draining, or you are waiting in"
+                                        + " line; the Retry-After header says when to try again")
                         .by(this::start),
                 Route.get(ONE, "getSession", "Get a session")
                         .answers(200, one, "the session")
                         .fails(404, "the session does not exist or belongs to another user")
                         .by(apiCall -> ApiCall.json(200, info(session(apiCall), apiCall))),
-                Route.delete(ONE, "stopSession", "Stop a session gracefully; repeating the request has no further effect")
-                        .parameter("reason", Type.TEXT, "a message to show to the session's owner, at most " + MOST_REASON + " characters")
+                Route.delete(
+                                ONE,
+                                "stopSession",
+                                "Stop a session gracefully; repeating the request has no further effect")
+                        .parameter(
+                                "reason",
+                                Type.TEXT,
+                                "a message to show to the session's owner, at most " + MOST_REASON + " characters")
                         .answers(200, one, "the session, now in the state draining or ended")
                         .fails(404, "the session does not exist or belongs to another user")
                         .fails(503, "the node that runs the session is not responding")
@@ -114,9 +141,15 @@ final class SessionResources {
                         .fails(503, "the node that runs the session is not responding")
                         .by(this::extend),
                 Route.get(ONE + "/logs", "getSessionLog", "Get the last lines of a session's log")
-                        .parameter("lines", Type.WHOLE_NUMBER, "number of log lines, from 1 to " + MOST_LINES + "; default: " + USUAL_LINES)
+                        .parameter(
+                                "lines",
+                                Type.WHOLE_NUMBER,
+                                "number of log lines, from 1 to " + MOST_LINES + "; default: " + USUAL_LINES)
                         .answers(200, new Shape.Text(), "the log lines, oldest first")
-                        .fails(403, "the session belongs to a published app that you do not" + " own; the 'detail' field says whom to contact")
+                        .fails(
+                                403,
+                                "the session belongs to a published app that you do not"
+                                        + " own; the 'detail' field says whom to contact")
                         .fails(404, "the session does not exist or belongs to another user")
                         .by(this::log));
     }
@@ -163,7 +196,9 @@ final class SessionResources {
     private Answer start(ApiCall apiCall) throws IOException, InterruptedException {
         if (apiCall.request().proof() == Proof.LOCAL)
             throw apiCall.refuse(
-                    403, "this request must be made as a user, but requests on the" + " node's local socket have no user; send a token");
+                    403,
+                    "this request must be made as a user, but requests on the"
+                            + " node's local socket have no user; send a token");
         StartRequest wanted = apiCall.body(StartRequest.class);
         SessionKey key = key(wanted.app(), wanted.name(), apiCall, appCatalog);
         SessionRequest request = wanted(key, wanted, apiCall);
@@ -184,7 +219,12 @@ final class SessionResources {
                         apiCall.head(), waiting, ticket(wanted, apiCall).value());
             case Begun.Limited(var excess) -> Problems.limited(apiCall.head(), excess, key, views.current());
             case Begun.Draining() ->
-                Problems.retry(apiCall.head(), 503, "draining", "this server is not accepting new sessions right now", DRAINING_RETRY);
+                Problems.retry(
+                        apiCall.head(),
+                        503,
+                        "draining",
+                        "this server is not accepting new sessions right now",
+                        DRAINING_RETRY);
             case Begun.Impossible(var why) ->
                 isUnknown(wanted.node())
                         ? Problems.named(apiCall.head(), 404, "no-such-node", UnknownNames.noNode(views.current()))
@@ -241,10 +281,15 @@ final class SessionResources {
                     apiCall.head(),
                     409,
                     MachineApp.KIND,
-                    "this app gives each user a cloud machine instead of a session; open " + apiCall.head().scheme() + "://" + apiCall.head().authority() + "/app/" + app + " in a browser"));
+                    "this app gives each user a cloud machine instead of a session; open "
+                            + apiCall.head().scheme() + "://" + apiCall.head().authority() + "/app/" + app
+                            + " in a browser"));
         AppCatalog.Entry entry = AppResources.entryFor(apiCall.asker(), app, appCatalog)
                 .orElseThrow(() -> new Refusal(Problems.named(
-                        apiCall.head(), 404, "no-such-app", "app not found; see " + ApiWords.APPS + " for the apps that you can start")));
+                        apiCall.head(),
+                        404,
+                        "no-such-app",
+                        "app not found; see " + ApiWords.APPS + " for the apps that you can start")));
         try {
             return new SessionKey(apiCall.asker().user(), entry.app().id(), name);
         } catch (IllegalArgumentException wrong) {

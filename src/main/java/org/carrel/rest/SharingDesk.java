@@ -53,7 +53,8 @@ public final class SharingDesk {
                         .findFirst()
                         .<Offered>map(link ->
                                 new Offered.Link(ShareLinkInfo.of(link).at(portal + "/join?code=" + code.text())))
-                        .orElseGet(() -> new Offered.Refused("the share link was revoked immediately after it was created; create a new link"));
+                        .orElseGet(() -> new Offered.Refused(
+                                "the share link was revoked immediately after it was created; create a new link"));
         };
     }
 

@@ -41,27 +41,42 @@ final class SharingResources {
         Shape sharing = new Shape.Record(SharingInfo.class);
         return List.of(
                 Route.get(SHARING, "getSharing", "List the users that a session is shared with")
-                        .answers(200, sharing, "the participants, the share links and the pending join requests from administrators")
+                        .answers(
+                                200,
+                                sharing,
+                                "the participants, the share links and the pending join requests from administrators")
                         .fails(404, ABSENT)
                         .by(apiCall -> ApiCall.json(
                                 200, SharingInfo.of(session(apiCall).sharing()))),
-                Route.delete(SHARING, "endSharing", "Stop sharing your session: revoke all share links and remove all participants")
+                Route.delete(
+                                SHARING,
+                                "endSharing",
+                                "Stop sharing your session: revoke all share links and remove all participants")
                         .answers(200, sharing, "the sharing state, now without participants or links")
                         .fails(404, ABSENT)
                         .fails(409, REFUSED)
                         .by(apiCall -> change(apiCall, new SharingChange.EndAll())),
-                Route.post(LINKS, "makeShareLink", "Create a link that invites other users into your session; the link is shown only once")
+                Route.post(
+                                LINKS,
+                                "makeShareLink",
+                                "Create a link that invites other users into your session; the link is shown only once")
                         .takes(ShareRequest.class)
                         .answers(201, new Shape.Record(ShareLinkInfo.class), "the share link")
                         .fails(404, ABSENT)
                         .fails(409, REFUSED)
                         .by(this::offer),
-                Route.delete(LINKS + "/{link}", "endShareLink", "Revoke a share link; participants who already joined keep their access")
+                Route.delete(
+                                LINKS + "/{link}",
+                                "endShareLink",
+                                "Revoke a share link; participants who already joined keep their access")
                         .answers(200, sharing, "the updated sharing state of the session")
                         .fails(404, ABSENT)
                         .fails(409, REFUSED)
                         .by(apiCall -> change(apiCall, new SharingChange.Withdraw(apiCall.name("link")))),
-                Route.delete(PARTICIPANT, "endStay", "Remove a participant from a session; the participant cannot rejoin with the same link")
+                Route.delete(
+                                PARTICIPANT,
+                                "endStay",
+                                "Remove a participant from a session; the participant cannot rejoin with the same link")
                         .answers(200, sharing, "the updated sharing state of the session")
                         .fails(404, ABSENT)
                         .fails(409, REFUSED)
@@ -69,11 +84,18 @@ final class SharingResources {
                 Route.post(REQUESTS, "askToJoin", "Ask a session's owner for permission to join the session")
                         .to(Access.ADMIN)
                         .takes(JoinRequestInfo.class)
-                        .answers(200, sharing, "the sharing state; you are already a participant if the" + " app lets administrators join without approval")
+                        .answers(
+                                200,
+                                sharing,
+                                "the sharing state; you are already a participant if the"
+                                        + " app lets administrators join without approval")
                         .fails(404, ABSENT)
                         .fails(409, REFUSED)
                         .by(this::ask),
-                Route.post(REQUESTS + "/{user}", "answerJoinRequest", "Accept or decline an administrator's request to join your session")
+                Route.post(
+                                REQUESTS + "/{user}",
+                                "answerJoinRequest",
+                                "Accept or decline an administrator's request to join your session")
                         .takes(JoinAnswer.class)
                         .answers(200, sharing, "the updated sharing state of the session")
                         .fails(404, ABSENT)
@@ -127,7 +149,10 @@ final class SharingResources {
 
     private static UserId asker(ApiCall apiCall) {
         if (apiCall.asker().user() instanceof UserId user) return user;
-        throw apiCall.refuse(403, "this request must be made as a user, but requests on the" + " node's local socket have no user; send a token");
+        throw apiCall.refuse(
+                403,
+                "this request must be made as a user, but requests on the"
+                        + " node's local socket have no user; send a token");
     }
 
     private static UserId user(ApiCall apiCall) {

@@ -27,15 +27,24 @@ final class ShutOutResources {
 
     List<Route> routes() {
         return List.of(
-                Route.get(ApiWords.SHUT_OUT, "listShutOut", "List the revoked nodes, which can no longer connect to the cluster")
+                Route.get(
+                                ApiWords.SHUT_OUT,
+                                "listShutOut",
+                                "List the revoked nodes, which can no longer connect to the cluster")
                         .to(Access.ADMIN)
-                        .answers(200, new Shape.ListOf(ShutOutInfo.class), "the revoked nodes, most recently revoked first")
+                        .answers(
+                                200,
+                                new Shape.ListOf(ShutOutInfo.class),
+                                "the revoked nodes, most recently revoked first")
                         .by(_ -> ApiCall.json(
                                 200,
                                 new Items<>(shutOuts.present().stream()
                                         .map(ShutOutResources::info)
                                         .toList()))),
-                Route.delete(ApiWords.SHUT_OUT + "/{node}", "letIn", "Allow a revoked node, identified by ID or name, to connect to the cluster again")
+                Route.delete(
+                                ApiWords.SHUT_OUT + "/{node}",
+                                "letIn",
+                                "Allow a revoked node, identified by ID or name, to connect to the cluster again")
                         .to(Access.ADMIN)
                         .answers(200, new Shape.Record(ShutOutInfo.class), "the node that is no longer revoked")
                         .fails(404, "the node is not revoked")
@@ -53,7 +62,9 @@ final class ShutOutResources {
                 yield ApiCall.json(200, info(one));
             }
             case ShutOuts.Answer.Unknown() ->
-                throw apiCall.refuse(404, "no revoked node has this name or ID; see " + ApiWords.SHUT_OUT + " for the revoked nodes");
+                throw apiCall.refuse(
+                        404,
+                        "no revoked node has this name or ID; see " + ApiWords.SHUT_OUT + " for the revoked nodes");
             case ShutOuts.Answer.Impossible(var why) -> throw apiCall.refuse(409, why);
         };
     }

@@ -45,16 +45,27 @@ final class TicketResources {
 
     List<Route> routes() {
         return List.of(
-                Route.get(ONE + "/events", "followLine", "Wait in line for a session; you keep your place while this event stream is open")
+                Route.get(
+                                ONE + "/events",
+                                "followLine",
+                                "Wait in line for a session; you keep your place while this event stream is open")
                         .parameter("on", Type.TEXT, "the node that was selected for the session")
-                        .parameter("chosen", Type.TEXT, "the options selected for the app's choices, such as size=large,r=4.5")
+                        .parameter(
+                                "chosen",
+                                Type.TEXT,
+                                "the options selected for the app's choices, such as size=large,r=4.5")
                         .answers(
-                                200, new Shape.Stream(), "a stream of 'waiting' events, followed by an 'over' event when the wait ends")
+                                200,
+                                new Shape.Stream(),
+                                "a stream of 'waiting' events, followed by an 'over' event when the wait ends")
                         .fails(404, "the app does not exist, or you do not have access to it")
                         .fails(429, "too many event streams are open")
                         .by(this::follow),
                 Route.delete(ONE, "callOff", "Cancel a session start and leave the waiting line")
-                        .answers(204, new Shape.Nothing(), "the start was canceled; if the session had already started, it is stopped")
+                        .answers(
+                                204,
+                                new Shape.Nothing(),
+                                "the start was canceled; if the session had already started, it is stopped")
                         .fails(404, "the app does not exist, or you do not have access to it")
                         .by(this::callOff));
     }

@@ -54,17 +54,26 @@ final class TokenResources {
                 Route.get(ApiWords.ME, "me", "Get the authenticated user")
                         .answers(200, new Shape.Record(Me.class), "the authenticated user")
                         .by(this::me),
-                Route.post(ApiWords.TOKENS, "makeToken", "Create a token; requires your user name and password (HTTP Basic authentication)")
+                Route.post(
+                                ApiWords.TOKENS,
+                                "makeToken",
+                                "Create a token; requires your user name and password (HTTP Basic authentication)")
                         .to(Access.PASSWORD)
                         .takes(TokenRequest.class)
                         .answers(201, new Shape.Record(TokenAnswer.class), "the token, which is shown only once")
                         .fails(409, "a token with this digest already exists")
                         .fails(429, "too many password attempts; the Retry-After header says when to try again")
                         .by(this::make),
-                Route.post(ApiWords.SIGNED_TOKENS, "confirmClient", "Authorize a publishing client to act on your behalf for 365 days")
+                Route.post(
+                                ApiWords.SIGNED_TOKENS,
+                                "confirmClient",
+                                "Authorize a publishing client to act on your behalf for 365 days")
                         .to(Access.PASSWORD)
                         .takes(SignedTokenRequest.class)
-                        .answers(201, new Shape.Record(TokenAnswer.class), "the client was authorized and now appears in your list of tokens")
+                        .answers(
+                                201,
+                                new Shape.Record(TokenAnswer.class),
+                                "the client was authorized and now appears in your list of tokens")
                         .fails(409, "the client is already authorized")
                         .fails(429, "too many password attempts; the Retry-After header says when to try again")
                         .by(this::confirm),
@@ -115,7 +124,8 @@ final class TokenResources {
             throw apiCall.refuse(400, "publicKey: must be an RSA key of 2048 to 4096 bits, encoded in base64url");
         }
         TokenAnswer made = tokens.takeSigned(apiCall.asker().person(), digest, key)
-                .orElseThrow(() -> apiCall.refuse(409, "this token already exists; run the command again to request a new token"));
+                .orElseThrow(() ->
+                        apiCall.refuse(409, "this token already exists; run the command again to request a new token"));
         return noted(made, apiCall);
     }
 
@@ -132,11 +142,13 @@ final class TokenResources {
     /// For a command that asks its user to say yes on a page.
     private TokenAnswer taken(UserId user, Set<Scope> scopes, Duration life, String digest, ApiCall apiCall) {
         return tokens.take(user, scopes, life, wellFormed(digest, apiCall))
-                .orElseThrow(() -> apiCall.refuse(409, "this token already exists; run the command again to request a new token"));
+                .orElseThrow(() ->
+                        apiCall.refuse(409, "this token already exists; run the command again to request a new token"));
     }
 
     private static String wellFormed(String digest, ApiCall apiCall) {
-        if (!DIGEST.matcher(digest).matches()) throw apiCall.refuse(400, "digest: must be the SHA-256 hash of a token, encoded in base64url");
+        if (!DIGEST.matcher(digest).matches())
+            throw apiCall.refuse(400, "digest: must be the SHA-256 hash of a token, encoded in base64url");
         return digest;
     }
 
@@ -153,13 +165,15 @@ final class TokenResources {
     private Set<Scope> scopes(List<String> words, Principal who, ApiCall apiCall) {
         List<String> mine = new ArrayList<>();
         for (Scope scope : Scope.values()) if (who.may(scope)) mine.add(scope.word());
-        if (words.isEmpty()) throw apiCall.refuse(400, "scopes: must contain at least one of " + String.join(", ", mine));
+        if (words.isEmpty())
+            throw apiCall.refuse(400, "scopes: must contain at least one of " + String.join(", ", mine));
         EnumSet<Scope> scopes = EnumSet.noneOf(Scope.class);
         for (String word : words) {
             Scope scope = Optional.ofNullable(word)
                     .flatMap(Scope::of)
                     .filter(it -> it == Scope.PUBLISH || who.may(it))
-                    .orElseThrow(() -> apiCall.refuse(400, "scopes: must contain only scopes that you have: " + String.join(", ", mine)));
+                    .orElseThrow(() -> apiCall.refuse(
+                            400, "scopes: must contain only scopes that you have: " + String.join(", ", mine)));
             scopes.add(scope);
         }
         if (scopes.contains(Scope.PUBLISH)) requirePublisher(apiCall);

@@ -18,7 +18,8 @@ final class UnreachableSessions {
                 head,
                 503,
                 "holder-silent",
-                "this session runs on " + silence(session, view) + "; wait for that server to come back, or start a new" + " session on another server (\"elsewhere\": true)");
+                "this session runs on " + silence(session, view) + "; wait for that server to come back, or start a new"
+                        + " session on another server (\"elsewhere\": true)");
     }
 
     /// Who wants to change it.
@@ -28,7 +29,8 @@ final class UnreachableSessions {
                 head,
                 503,
                 "unreachable",
-                "the session cannot be " + what + " because it runs on " + silence(session, view) + "; try again when that server is back, or start the app on another server");
+                "the session cannot be " + what + " because it runs on " + silence(session, view)
+                        + "; try again when that server is back, or start the app on another server");
     }
 
     private static String silence(Session session, View view) {

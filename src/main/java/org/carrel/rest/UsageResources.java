@@ -35,12 +35,24 @@ final class UsageResources {
     List<Route> routes() {
         return List.of(Route.get(ApiWords.USAGE, "usage", "Get a usage report with hours, CPU, memory and cost")
                 .parameter("by", Type.TEXT, "how to group the report: user (the default), group, app, place or all")
-                .parameter("from", Type.TEXT, "the first day of the report, such as 2026-12-01; default: the first day of this month")
+                .parameter(
+                        "from",
+                        Type.TEXT,
+                        "the first day of the report, such as 2026-12-01; default: the first day of this month")
                 .parameter("to", Type.TEXT, "the last day of the report, inclusive; default: today")
-                .parameter("step", Type.TEXT, "split the report into one row per period: none (the default), hour, day, week or month")
-                .parameter("user", Type.TEXT, "report only this user's usage; users who are not administrators see only their own usage")
+                .parameter(
+                        "step",
+                        Type.TEXT,
+                        "split the report into one row per period: none (the default), hour, day, week or month")
+                .parameter(
+                        "user",
+                        Type.TEXT,
+                        "report only this user's usage; users who are not administrators see only their own usage")
                 .parameter("app", Type.TEXT, "report only the usage of this app or pool")
-                .parameter("machines", Type.YES_OR_NO, "report the usage of cloud machines instead of sessions (administrators only)")
+                .parameter(
+                        "machines",
+                        Type.YES_OR_NO,
+                        "report the usage of cloud machines instead of sessions (administrators only)")
                 .answers(200, new Shape.Record(UsageInfo.class), "the usage totals")
                 .fails(503, "the database of the usage ledger is not responding")
                 .by(this::report));
@@ -55,14 +67,19 @@ final class UsageResources {
         if (last.isBefore(first)) throw apiCall.refuse(400, "to: must not be earlier than the from date, " + first);
         List<Instant> edges = step.edges(first, last, desk.zone());
         if (edges.size() > UsageQuery.EDGES_MOST)
-            throw apiCall.refuse(400, "step: the report would have more than 1000 periods;" + " use a longer step or a shorter date range");
+            throw apiCall.refuse(
+                    400,
+                    "step: the report would have more than 1000 periods;"
+                            + " use a longer step or a shorter date range");
         boolean machines = apiCall.flag("machines");
-        if (machines && !apiCall.asker().isAdmin()) throw apiCall.refuse(403, "machines: only administrators can view the usage of cloud machines");
+        if (machines && !apiCall.asker().isAdmin())
+            throw apiCall.refuse(403, "machines: only administrators can view the usage of cloud machines");
         UsageQuery usageQuery = new UsageQuery(by, edges, machines, user(apiCall), apiCall.value("app", AppId::new));
         try {
             return ApiCall.json(200, info(usageQuery, desk.reports().report(usageQuery)));
         } catch (IOException away) {
-            throw apiCall.refuse(503, away.getMessage() + "; no usage data is lost, so try again when the database is available");
+            throw apiCall.refuse(
+                    503, away.getMessage() + "; no usage data is lost, so try again when the database is available");
         }
     }
 

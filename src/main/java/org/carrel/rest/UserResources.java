@@ -59,16 +59,25 @@ final class UserResources {
                         .to(Access.ADMIN)
                         .answers(200, new Shape.ListOf(UserInfo.class), "the users, sorted by name")
                         .by(_ -> ApiCall.json(200, new Items<>(list()))),
-                Route.post(ApiWords.USERS, "addUser", "Add a user, either with a password or with an invitation link to set a password")
+                Route.post(
+                                ApiWords.USERS,
+                                "addUser",
+                                "Add a user, either with a password or with an invitation link to set a password")
                         .to(Access.ADMIN_PASSWORD)
                         .takes(NewUserRequest.class)
-                        .answers(201, new Shape.Record(UserInvitation.class), "the new user, who is available on all nodes")
+                        .answers(
+                                201,
+                                new Shape.Record(UserInvitation.class),
+                                "the new user, who is available on all nodes")
                         .fails(409, "a user with this name already exists, or the user cannot be added")
                         .by(this::add),
                 change("groups", "setGroups", "Add a user to groups or remove the user from groups")
                         .takes(GroupsRequest.class)
                         .by(call -> changed(call, this::regroup)),
-                change("password", "setPassword", "Set a user's password and sign out all browsers that used the old password")
+                change(
+                                "password",
+                                "setPassword",
+                                "Set a user's password and sign out all browsers that used the old password")
                         .takes(PasswordRequest.class)
                         .by(call -> changed(
                                 call,
@@ -80,18 +89,30 @@ final class UserResources {
                                                         user,
                                                         it.body(PasswordRequest.class)
                                                                 .password())))),
-                change("disable", "disableUser", "Disable a user: the user can no longer sign in, but their sessions keep running")
+                change(
+                                "disable",
+                                "disableUser",
+                                "Disable a user: the user can no longer sign in, but their sessions keep running")
                         .by(call -> changed(call, (user, _) -> users.desk().disable(user))),
                 change("enable", "enableUser", "Enable a disabled user")
                         .by(call -> changed(call, (user, _) -> users.desk().enable(user))),
                 Route.post(ONE + "/sign-out", "signOutUser", "Sign a user out of all browsers")
                         .to(Access.ADMIN_PASSWORD)
-                        .answers(204, new Shape.Nothing(), "the user must sign in again; their tokens and sessions are not affected")
+                        .answers(
+                                204,
+                                new Shape.Nothing(),
+                                "the user must sign in again; their tokens and sessions are not affected")
                         .fails(404, "the user does not exist")
                         .by(this::signOut),
-                Route.post(ONE + "/invitation", "inviteUser", "Create an invitation link that lets a user set a password")
+                Route.post(
+                                ONE + "/invitation",
+                                "inviteUser",
+                                "Create an invitation link that lets a user set a password")
                         .to(Access.ADMIN_PASSWORD)
-                        .answers(200, new Shape.Record(UserInvitation.class), "the invitation link, which is shown only once")
+                        .answers(
+                                200,
+                                new Shape.Record(UserInvitation.class),
+                                "the invitation link, which is shown only once")
                         .fails(404, "the user does not exist or is defined in a users file")
                         .fails(409, "the user signs in through an identity provider and has no password in Carrel")
                         .by(this::invite),
@@ -101,17 +122,26 @@ final class UserResources {
                         .fails(404, "the user does not exist or is defined in a users file")
                         .fails(409, "the user cannot be removed right now; the 'detail' field says why")
                         .by(this::remove),
-                Route.post(ApiWords.OPEN_INVITATIONS, "inviteMany", "Create an invitation link that lets the members of a class create their own accounts")
+                Route.post(
+                                ApiWords.OPEN_INVITATIONS,
+                                "inviteMany",
+                                "Create an invitation link that lets the members of a class create their own accounts")
                         .to(Access.ADMIN_PASSWORD)
                         .takes(OpenInvitationRequest.class)
-                        .answers(201, new Shape.Record(OpenInvitation.class), "the invitation link, which is shown only once")
+                        .answers(
+                                201,
+                                new Shape.Record(OpenInvitation.class),
+                                "the invitation link, which is shown only once")
                         .by(this::inviteMany),
                 Route.delete(
                                 ApiWords.OPEN_INVITATIONS + "/{group}",
                                 "endInvitations",
                                 "Revoke the class invitation links of a group")
                         .to(Access.ADMIN_PASSWORD)
-                        .answers(204, new Shape.Nothing(), "all existing invitation links of the group are no longer valid")
+                        .answers(
+                                204,
+                                new Shape.Nothing(),
+                                "all existing invitation links of the group are no longer valid")
                         .by(this::endInvitations));
     }
 
@@ -185,7 +215,8 @@ final class UserResources {
         RegisteredUser user = users.desk().user(name).orElseThrow(() -> unknown(apiCall));
         if (!users.desk().mayHavePassword(user))
             throw apiCall.refuse(
-                    409, name + " signs in through " + user.subject().get().provider() + " and has no password in Carrel");
+                    409,
+                    name + " signs in through " + user.subject().get().provider() + " and has no password in Carrel");
         note(apiCall, What.USER_INVITED, name, user.groups());
         return ApiCall.json(200, invited(apiCall, user));
     }
@@ -241,19 +272,24 @@ final class UserResources {
     }
 
     private static Refusal unknown(ApiCall apiCall) {
-        return apiCall.refuse(404, "user not found in the user registry; if the user is" + " defined in the users file, edit that file instead");
+        return apiCall.refuse(
+                404,
+                "user not found in the user registry; if the user is"
+                        + " defined in the users file, edit that file instead");
     }
 
     static UserId user(ApiCall apiCall, String name) {
         if (!UserId.isWellFormed(name))
-            throw apiCall.refuse(400, "user: must be 1 to 64 characters (a-z 0-9 _ . @ -) and start with a letter or _");
+            throw apiCall.refuse(
+                    400, "user: must be 1 to 64 characters (a-z 0-9 _ . @ -) and start with a letter or _");
         return new UserId(name);
     }
 
     static Set<String> groups(ApiCall apiCall, List<String> names) {
         if (names.size() > RegisteredUser.GROUPS_MOST
                 || !names.stream().allMatch(it -> it != null && it.matches("[a-zA-Z0-9_][a-zA-Z0-9_.@-]{0,63}")))
-            throw apiCall.refuse(400, "groups: must be at most 64 group names, each containing only letters, digits and _ . @ -");
+            throw apiCall.refuse(
+                    400, "groups: must be at most 64 group names, each containing only letters, digits and _ . @ -");
         return Set.copyOf(names);
     }
 

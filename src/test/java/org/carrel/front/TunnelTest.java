@@ -78,7 +78,12 @@ class TunnelTest {
 
     @Test
     void who_is_refused_hears_it_in_rserves_words_and_the_tunnel_says_why() throws Exception {
-        refused("engine", house.token(FrontHouse.BEN, Scope.USE), 404, 0x62, "do not give access to you or any of your groups");
+        refused(
+                "engine",
+                house.token(FrontHouse.BEN, Scope.USE),
+                404,
+                0x62,
+                "do not give access to you or any of your groups");
         refused("nothing", house.token(RserveBench.ADA, Scope.USE), 404, 0x62, "the service does not exist");
         refused("engine", "carrel_" + "x".repeat(43), 401, 0x41, "unknown, revoked or expired");
         refused("engine", house.token(RserveBench.ADA, Scope.METRICS), 403, 0x41, "scope \"use\"");

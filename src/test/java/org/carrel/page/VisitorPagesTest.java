@@ -241,7 +241,9 @@ class VisitorPagesTest {
                 .contains("None of its data was kept")
                 .contains("href=\"http://localhost:8080/app/show\"");
         house.agent.end(session.id(), new End.Failed("/srv/secret is missing", List.of("at /srv/secret")));
-        assertThat(text(somebody.visit(address))).contains("The app stopped unexpectedly").doesNotContain("secret");
+        assertThat(text(somebody.visit(address)))
+                .contains("The app stopped unexpectedly")
+                .doesNotContain("secret");
     }
 
     /// R may end, or be stopped, while it is asked: the next look tells what became of it.

@@ -46,7 +46,9 @@ class PublishedLogsTest {
     void the_log_is_for_owners_and_administrators_and_its_user_reads_whom_to_tell() throws Exception {
         assertThat(read(session + "/logs", "ada")).contains(SECRET);
         assertThat(read(session + "/logs", "root", "admin")).contains(SECRET);
-        assertThat(read(session + "/logs", "ben")).contains("403", "contact ada").doesNotContain(SECRET);
+        assertThat(read(session + "/logs", "ben"))
+                .contains("403", "contact ada")
+                .doesNotContain(SECRET);
         assertThat(read(session + "/logs", "cyd")).contains("session not found").doesNotContain("ada");
     }
 

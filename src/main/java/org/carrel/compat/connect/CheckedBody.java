@@ -38,7 +38,8 @@ final class CheckedBody extends InputStream {
         if (read >= 0) sum.update(into, at, read);
         else if (!checked) {
             if (!Base64.getEncoder().encodeToString(sum.digest()).equals(promised))
-                throw new UnsoundBody("the request body does not match its checksum and may have" + " been corrupted in transit; send the request again");
+                throw new UnsoundBody("the request body does not match its checksum and may have"
+                        + " been corrupted in transit; send the request again");
             checked = true;
         }
         return read;

@@ -25,8 +25,10 @@ record ClientProofs(Publishing publishing, SignedTokens tokens, InstantSource wa
     static final Duration SKEW_MOST = Duration.ofMinutes(5);
 
     private static final String TOKEN = "X-Auth-Token";
-    private static final String NEW_KEY = "create an API key on your account page, or with: carrel token --scope publish";
-    private static final String ANEW = "remove this server's account from your publishing client and add the account again";
+    private static final String NEW_KEY =
+            "create an API key on your account page, or with: carrel token --scope publish";
+    private static final String ANEW =
+            "remove this server's account from your publishing client and add the account again";
 
     /// A client and no browser, whether or not its proof holds.
     static boolean areOffered(Request request) {
@@ -47,7 +49,8 @@ record ClientProofs(Publishing publishing, SignedTokens tokens, InstantSource wa
         Optional<String> signed = signedToken(request);
         Principal who = signed.isPresent() ? signer(request.head(), signed.get()) : keyHolder(request);
         publishing.requirePublisher(who);
-        if (!who.may(Scope.PUBLISH)) throw new PublishRefusal(403, "this token does not have the publish scope; " + NEW_KEY);
+        if (!who.may(Scope.PUBLISH))
+            throw new PublishRefusal(403, "this token does not have the publish scope; " + NEW_KEY);
         return who;
     }
 
@@ -86,7 +89,8 @@ record ClientProofs(Publishing publishing, SignedTokens tokens, InstantSource wa
         if (!isRecent(date))
             throw new PublishRefusal(
                     403,
-                    "your computer's clock differs from the server's clock by more than " + SKEW_MOST.toMinutes() + " minutes; correct your clock, or contact an administrator");
+                    "your computer's clock differs from the server's clock by more than " + SKEW_MOST.toMinutes()
+                            + " minutes; correct your clock, or contact an administrator");
     }
 
     private boolean isRecent(String date) {

@@ -98,6 +98,9 @@ public final class ConnectFace implements Handler {
             if (row.method().equals(method) && named.matches())
                 return row.call().answer(new ConnectCall(request, proofs.publisher(request), named));
         }
-        throw new PublishRefusal(404, "Carrel does not support this Posit Connect API endpoint;" + " only the endpoints for publishing are supported");
+        throw new PublishRefusal(
+                404,
+                "Carrel does not support this Posit Connect API endpoint;"
+                        + " only the endpoints for publishing are supported");
     }
 }

@@ -38,7 +38,8 @@ record ContentAddress(Publishing publishing, ClientProofs proofs) {
         if (!isClient) return Answer.redirect(302, query.isEmpty() ? start : start + "?" + query);
         AppVersion built = preview.or(app.history()::live)
                 .filter(it -> it.release().isPresent())
-                .orElseThrow(() -> new PublishRefusal(503, "the app has not started; see the deployment log for the cause"));
+                .orElseThrow(
+                        () -> new PublishRefusal(503, "the app has not started; see the deployment log for the cause"));
         return ConnectAnswers.ok(object().put("version", built.number()).put("start", start));
     }
 

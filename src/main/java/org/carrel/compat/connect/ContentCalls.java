@@ -54,7 +54,8 @@ record ContentCalls(Publishing publishing) {
                     .map(pair -> pair.substring(NAME_FILTER.length()))
                     .findFirst();
         } catch (IllegalArgumentException broken) {
-            throw new PublishRefusal(400, "the query string contains invalid percent-encoding; choose a name without %");
+            throw new PublishRefusal(
+                    400, "the query string contains invalid percent-encoding; choose a name without %");
         }
     }
 
@@ -79,8 +80,9 @@ record ContentCalls(Publishing publishing) {
         PublishedApp app = named.getFirst();
         throw new PublishRefusal(
                 409,
-                app.publisher()
-                        + " already has an app with this name, and you are one of its" + " owners. To publish to that app, specify its ID once: " + app.guid() + " (appId, --app-id or --app). To create your own app, choose a different name");
+                app.publisher() + " already has an app with this name, and you are one of its"
+                        + " owners. To publish to that app, specify its ID once: " + app.guid()
+                        + " (appId, --app-id or --app). To create your own app, choose a different name");
     }
 
     Answer.Whole create(ConnectCall call) throws PublishRefusal, IOException, InterruptedException {
@@ -123,7 +125,8 @@ record ContentCalls(Publishing publishing) {
             case "acl" -> Optional.of(false);
             case "logged_in" -> Optional.of(true);
             default ->
-                throw new PublishRefusal(400, "access_type: must be acl or logged_in, because published apps require users to sign in");
+                throw new PublishRefusal(
+                        400, "access_type: must be acl or logged_in, because published apps require users to sign in");
         };
     }
 
@@ -147,7 +150,8 @@ record ContentCalls(Publishing publishing) {
 
     Answer.Whole setVariables(ConnectCall call) throws PublishRefusal, IOException, InterruptedException {
         JsonNode wanted = call.json();
-        if (!wanted.isArray()) throw new PublishRefusal(400, "the request body must be a list of objects, each with a name and a value");
+        if (!wanted.isArray())
+            throw new PublishRefusal(400, "the request body must be a list of objects, each with a name and a value");
         Map<String, Optional<SecretValue>> changes = new HashMap<>();
         for (JsonNode one : wanted)
             changes.put(

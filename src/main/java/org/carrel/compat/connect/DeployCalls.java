@@ -47,7 +47,8 @@ record DeployCalls(Publishing publishing) {
         } catch (BodyTooLarge tooLarge) {
             throw new PublishRefusal(
                     413,
-                    "the upload is larger than this server's limit of " + (most >> 20) + " MiB; leave some files out, or ask an administrator to raise publishing.size");
+                    "the upload is larger than this server's limit of " + (most >> 20)
+                            + " MiB; leave some files out, or ask an administrator to raise publishing.size");
         }
     }
 

@@ -75,7 +75,8 @@ final class FormPart extends InputStream {
         StringBuilder head = new StringBuilder();
         while (head.indexOf("\r\n\r\n", Math.max(0, head.length() - 4)) < 0) {
             if ("--".contentEquals(head)) throw new UnsoundBody("the multipart form has no part named " + name);
-            if (head.length() == HEAD_MOST) throw new UnsoundBody("the headers of a part in the multipart form are too long");
+            if (head.length() == HEAD_MOST)
+                throw new UnsoundBody("the headers of a part in the multipart form are too long");
             hold(1);
             head.append((char) (held[from++] & 0xff));
         }

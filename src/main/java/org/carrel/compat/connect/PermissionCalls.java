@@ -80,7 +80,9 @@ record PermissionCalls(Publishing publishing) {
         for (Level level : Level.values())
             if (level.type.equals(text(body, "principal_type")) && level.role.equals(text(body, "role")))
                 return new Grant(level, text(body, "principal_guid"));
-        throw new PublishRefusal(400, "principal_type and role: the role must be viewer or" + " owner for a user, and viewer for a group");
+        throw new PublishRefusal(
+                400,
+                "principal_type and role: the role must be viewer or" + " owner for a user, and viewer for a group");
     }
 
     private static Stream<Grant> without(PublishedApp app, String id) {

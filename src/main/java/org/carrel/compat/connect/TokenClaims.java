@@ -35,6 +35,8 @@ final class TokenClaims {
     /// R before 1.4.1 gives up at a 401, and goes on asking at a 500.
     static Answer.Whole notYet() {
         return ConnectAnswers.error(
-                500, "this client's token has not been confirmed or has expired; add the server in" + " your client, then confirm the token on the page that opens in your browser");
+                500,
+                "this client's token has not been confirmed or has expired; add the server in"
+                        + " your client, then confirm the token on the page that opens in your browser");
     }
 }

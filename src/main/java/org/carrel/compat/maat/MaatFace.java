@@ -71,7 +71,10 @@ public final class MaatFace implements Handler {
         InetAddress from = request.head().remote();
         if (!from.isLoopbackAddress() && !rules.mayAsk().test(from)) {
             strangers.increment();
-            sayNow("maat request refused, address not allowed from={} refused={}", from.getHostAddress(), strangers.sum());
+            sayNow(
+                    "maat request refused, address not allowed from={} refused={}",
+                    from.getHostAddress(),
+                    strangers.sum());
             return Answer.text(403, "403: your IP address is not listed in the faces.maat.from setting\n");
         }
         if (isHasty()) {
@@ -102,7 +105,8 @@ public final class MaatFace implements Handler {
     private record Info(String process_name, String version) {}
 
     private static Answer wrongMethod(String allowed) {
-        return Answer.text(405, "405: method not allowed; use " + allowed + "\n").with("Allow", allowed);
+        return Answer.text(405, "405: method not allowed; use " + allowed + "\n")
+                .with("Allow", allowed);
     }
 
     private Answer data() throws IOException {
@@ -129,7 +133,9 @@ public final class MaatFace implements Handler {
         }
         if (user.length() > NAME_MOST || !user.codePoints().allMatch(MaatFace::isOfName))
             return Answer.text(
-                    400, "400: the user name must be at most " + NAME_MOST + " characters long and contain no control characters\n");
+                    400,
+                    "400: the user name must be at most " + NAME_MOST
+                            + " characters long and contain no control characters\n");
         boolean forced = number(force) > 0;
         ProcessSnapshots.Look look = processSnapshots.look();
         PendingUsers.Answer answer;

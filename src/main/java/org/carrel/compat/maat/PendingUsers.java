@@ -27,7 +27,9 @@ final class PendingUsers {
     /// @param life             of a request
     record Rules(int processesPerUser, Duration life) {
         Rules {
-            require(processesPerUser >= 1 && processesPerUser <= 1_000, "processes per user must be from 1 to 1000, not " + processesPerUser);
+            require(
+                    processesPerUser >= 1 && processesPerUser <= 1_000,
+                    "processes per user must be from 1 to 1000, not " + processesPerUser);
             require(life.isPositive(), "the lifetime of a request must be positive");
         }
     }

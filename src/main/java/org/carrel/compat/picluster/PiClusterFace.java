@@ -52,9 +52,13 @@ public final class PiClusterFace implements Handler {
     public Answer answer(Request request) throws IOException {
         Optional<Principal> who = request.principal();
         if (who.isEmpty())
-            return no(401, "authentication required; send a token with the scope" + " \"nodes\" in the header Authorization: Bearer …")
+            return no(
+                            401,
+                            "authentication required; send a token with the scope"
+                                    + " \"nodes\" in the header Authorization: Bearer …")
                     .with("WWW-Authenticate", "Bearer realm=\"carrel\"");
-        if (!who.get().may(Scope.NODES)) return no(403, "permission denied: the token does not have the scope \"nodes\"");
+        if (!who.get().may(Scope.NODES))
+            return no(403, "permission denied: the token does not have the scope \"nodes\"");
         String path = request.head().path();
         return switch (request.head().method()) {
             case "GET", "HEAD" -> shown(path);
@@ -87,13 +91,18 @@ public final class PiClusterFace implements Handler {
         Optional<String> service = added.or(() -> service(path, REMOVE));
         if (service.isEmpty()) return no(404, "resource not found");
         // a page of another site can't make a browser send a token
-        if (request.proof() == Proof.COOKIE) return no(403, "this request requires a token; a browser cookie is not accepted");
+        if (request.proof() == Proof.COOKIE)
+            return no(403, "this request requires a token; a browser cookie is not accepted");
         String key = NodeTable.WORKS + service.get();
         Metadata.Change change =
                 added.isPresent() ? Metadata.Change.set(key, NodeTable.ON) : Metadata.Change.remove(key);
         try {
             Metadata now = metadata.change(change);
-            log.info("service assignment of node changed service={} on={} by={}", service.get(), added.isPresent(), by.user());
+            log.info(
+                    "service assignment of node changed service={} on={} by={}",
+                    service.get(),
+                    added.isPresent(),
+                    by.user());
             audit.note(Entry.of(What.NODE_METADATA, by.user(), Entry.OK)
                     .with("node", nodes.own())
                     .with(added.isPresent() ? "set" : "removed", key)

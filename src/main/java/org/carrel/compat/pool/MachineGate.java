@@ -116,7 +116,8 @@ public final class MachineGate implements Admission, Machines, AutoCloseable {
             if (machine.web().isEmpty()) return new Verdict.Booting();
             URI address = machine.web().get();
             InetSocketAddress web = new InetSocketAddress(address.getHost(), port(address));
-            if (web.isUnresolved()) return new Verdict.Unreachable("could not resolve the address of the cloud machine: " + web);
+            if (web.isUnresolved())
+                return new Verdict.Unreachable("could not resolve the address of the cloud machine: " + web);
             beginLookout();
             return new Verdict.Open(
                     new Carrier.Rented(web), rules, List.of(), new MachineLease(accessRequest.session(), machine));
@@ -179,7 +180,8 @@ public final class MachineGate implements Admission, Machines, AutoCloseable {
     }
 
     private Seen askUnlessSilent() throws IOException, InterruptedException {
-        if (System.nanoTime() - silentSince < LET_BE) throw new IOException("the nodes that manage the pools did not respond to the last request");
+        if (System.nanoTime() - silentSince < LET_BE)
+            throw new IOException("the nodes that manage the pools did not respond to the last request");
         try {
             seen = ask(seen);
             return seen;
@@ -248,7 +250,8 @@ public final class MachineGate implements Admission, Machines, AutoCloseable {
                     look();
                     failing = false;
                 } catch (IOException | RuntimeException silent) {
-                    if (!failing) log.warn("could not look up the owners of cloud machines cause=\"{}\"", silent.toString());
+                    if (!failing)
+                        log.warn("could not look up the owners of cloud machines cause=\"{}\"", silent.toString());
                     failing = true;
                 }
             }

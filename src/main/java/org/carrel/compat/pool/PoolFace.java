@@ -76,7 +76,9 @@ public final class PoolFace implements Handler {
             if (name.isEmpty()) return Optional.empty();
             return Optional.of(UserId.ofClient(name.get())
                     .orElseThrow(() -> new Refused(
-                            400, "userId: must be 1 to 64 characters (a-z 0-9 _ . @ -," + " no capitals) and must not start with . @ or -")));
+                            400,
+                            "userId: must be 1 to 64 characters (a-z 0-9 _ . @ -,"
+                                    + " no capitals) and must not start with . @ or -")));
         }
     }
 
@@ -97,7 +99,10 @@ public final class PoolFace implements Handler {
     private static Principal mayAsk(Request request) throws Refused {
         return request.principal()
                 .filter(who -> who.may(Scope.POOL) && request.proof() != Proof.COOKIE)
-                .orElseThrow(() -> new Refused(403, "authentication required; send a token with the scope" + " \"pool\" in the header Authorization: carrel_…"));
+                .orElseThrow(() -> new Refused(
+                        403,
+                        "authentication required; send a token with the scope"
+                                + " \"pool\" in the header Authorization: carrel_…"));
     }
 
     private Map<String, Object> answer(Request request, Principal by)
@@ -118,7 +123,10 @@ public final class PoolFace implements Handler {
                 default -> throw new Refused(400, "command: must be REQUEST_RSTUDIO, REQUEST, GET_STATUS or DELETE");
             };
         } catch (IOException silent) {
-            log.warn("could not reach the pool manager request={} cause=\"{}\"", request.head().id(), silent.getMessage());
+            log.warn(
+                    "could not reach the pool manager request={} cause=\"{}\"",
+                    request.head().id(),
+                    silent.getMessage());
             throw new Refused(503, "the node that manages the pools is not responding; try again in a moment");
         }
     }
@@ -147,7 +155,12 @@ public final class PoolFace implements Handler {
         Optional<String> machine =
                 wanted instanceof Wanted.Given given ? given.place().machine().map(Rented::id) : Optional.empty();
         String outcome = wanted instanceof Wanted.Waiting waiting ? waiting.why() : Entry.OK;
-        log.info("machine requested pool={} user={} machine={} outcome=\"{}\"", pool, user, machine.orElse("-"), outcome);
+        log.info(
+                "machine requested pool={} user={} machine={} outcome=\"{}\"",
+                pool,
+                user,
+                machine.orElse("-"),
+                outcome);
         audit.note(Entry.of(What.MACHINE_WANTED, asked.by().user(), outcome)
                 .with("pool", pool)
                 .with("owner", user)
@@ -187,7 +200,8 @@ public final class PoolFace implements Handler {
         // gone is gone
         if (known.isPresent()) {
             Optional<UserId> user = known.get().user();
-            if (named.isPresent() && !named.equals(user)) throw new Refused(403, "the machine is not assigned to this user");
+            if (named.isPresent() && !named.equals(user))
+                throw new Refused(403, "the machine is not assigned to this user");
             String pool = known.get().pool().rules().name();
             if (user.isPresent()) pools.giveBack(pool, user.get());
             else pools.retire(pool, known.get().place().number(), false);
@@ -206,7 +220,8 @@ public final class PoolFace implements Handler {
     private void awaitGivenBack(String id) throws IOException, InterruptedException, Refused {
         for (long until = System.nanoTime() + PATIENCE.toNanos(); isThere(id); Thread.sleep(LOOK))
             if (System.nanoTime() - until > 0)
-                throw new Refused(503, "the termination request has not reached the machine yet; send the request again");
+                throw new Refused(
+                        503, "the termination request has not reached the machine yet; send the request again");
     }
 
     private boolean isThere(String id) throws IOException, InterruptedException, Refused {

@@ -101,7 +101,8 @@ record OwnApi(Handler handler) {
     private Answer.Whole ask(Request by, String method, String path, Map<String, String> parameters, byte[] body)
             throws IOException, InterruptedException, Refused {
         Answer answer = handler.answer(new OwnRequest(by, method, path, parameters, body));
-        if (!(answer instanceof Answer.Whole whole)) throw new IOException("expected a complete response, not a stream, from " + path);
+        if (!(answer instanceof Answer.Whole whole))
+            throw new IOException("expected a complete response, not a stream, from " + path);
         if (whole.status() / 100 != 2) throw new Refused(whole);
         return whole;
     }

@@ -72,7 +72,8 @@ public final class ShinyProxyFace implements Handler {
             case "ready" -> into(session, link.rest(), head);
             case "ended" -> ProxyAnswers.error(500, "Failed to start app " + link.app() + ": " + session.reason());
             default ->
-                ProxyAnswers.error(503, "the app is still starting; try again in a moment").with("Retry-After", "1");
+                ProxyAnswers.error(503, "the app is still starting; try again in a moment")
+                        .with("Retry-After", "1");
         };
     }
 

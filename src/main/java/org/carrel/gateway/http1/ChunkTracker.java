@@ -76,7 +76,8 @@ public final class ChunkTracker {
     }
 
     private At step(byte b) throws BadMessageException {
-        if (isInTrailers() && ++trailers > TRAILERS_LIMIT) throw new BadMessageException(431, "the HTTP trailers are too large");
+        if (isInTrailers() && ++trailers > TRAILERS_LIMIT)
+            throw new BadMessageException(431, "the HTTP trailers are too large");
         return switch (at) {
             case SIZE_FIRST -> {
                 left = 0;

@@ -44,7 +44,8 @@ public final class Fields {
         present = 0;
         int at = from;
         while (head[at] != '\r') at = line(head, at, to);
-        if (at + 2 != to || head[at + 1] != '\n') throw bad("the headers contain a carriage return without a line feed");
+        if (at + 2 != to || head[at + 1] != '\n')
+            throw bad("the headers contain a carriage return without a line feed");
     }
 
     private int line(byte[] head, int start, int to) throws BadMessageException {
@@ -65,7 +66,8 @@ public final class Fields {
         valueStarts[count] = at;
         at = Chars.valueEnd(head, at);
         int end = at;
-        if (head[at] != '\r' || at + 1 >= to || head[at + 1] != '\n') throw bad("a header contains a control character");
+        if (head[at] != '\r' || at + 1 >= to || head[at + 1] != '\n')
+            throw bad("a header contains a control character");
         while (end > valueStarts[count] && (head[end - 1] == ' ' || head[end - 1] == '\t')) end--;
         valueEnds[count] = end;
         hashes[count] = hash;
@@ -239,7 +241,8 @@ public final class Fields {
         if (times(KnownField.TRANSFER_ENCODING) > 1
                 || !valueIs(at, "chunked")
                 || bytes[valueEnds[at]] != '\r'
-                || valueStarts[at] - nameEnds[at] > 2) throw bad("unsupported Transfer-Encoding (only chunked is supported)");
+                || valueStarts[at] - nameEnds[at] > 2)
+            throw bad("unsupported Transfer-Encoding (only chunked is supported)");
         return true;
     }
 

@@ -31,7 +31,8 @@ public final class HeadEnd {
                 break;
             }
             int feed = found - base;
-            if (feed == lineStart || in.getByte(found - 1) != '\r') throw BadMessageException.bad("the headers contain a line feed without a carriage return");
+            if (feed == lineStart || in.getByte(found - 1) != '\r')
+                throw BadMessageException.bad("the headers contain a line feed without a carriage return");
             scanned = feed + 1;
             if (feed == lineStart + 1) return scanned;
             lineStart = scanned;

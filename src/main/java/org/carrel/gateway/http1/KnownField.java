@@ -108,7 +108,8 @@ public enum KnownField {
     }
 
     static {
-        if (values().length > Long.SIZE) throw new IllegalStateException("there are more known header fields than bits in the field mask");
+        if (values().length > Long.SIZE)
+            throw new IllegalStateException("there are more known header fields than bits in the field mask");
         for (KnownField knownField : values()) for (String name : knownField.names) put(name, knownField);
         for (String name : ALLOWED) put(name, OTHER);
     }

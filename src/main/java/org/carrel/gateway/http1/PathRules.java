@@ -32,7 +32,8 @@ public final class PathRules {
     private static void checkDots(byte[] bytes, int dot, int to) throws BadMessageException {
         int after = dot + 1;
         if (after < to && bytes[after] == '.') after++;
-        if (after == to || bytes[after] == '/' || bytes[after] == ';') throw bad("the URL path contains a dot segment (. or ..)");
+        if (after == to || bytes[after] == '/' || bytes[after] == ';')
+            throw bad("the URL path contains a dot segment (. or ..)");
     }
 
     private static void checkDecoded(byte[] bytes, int from, int to) throws BadMessageException {
@@ -68,7 +69,8 @@ public final class PathRules {
                 if (high >= 0 && low >= 0) {
                     b = (byte) (high << 4 | low);
                     i += 2;
-                    if (strict && (b >= 0 && b < 0x20 || b == 0x7f)) throw bad("the URL path contains a percent-encoded control character");
+                    if (strict && (b >= 0 && b < 0x20 || b == 0x7f))
+                        throw bad("the URL path contains a percent-encoded control character");
                 } else if (strict) throw bad("the URL path contains invalid percent-encoding");
             }
             out[length++] = b;

@@ -78,7 +78,8 @@ public final class RawRequest {
     private void readFraming() throws BadMessageException {
         contentLength = fields.contentLength();
         chunked = fields.isChunked();
-        if (chunked && contentLength >= 0) throw bad("a request must not have both Transfer-Encoding and Content-Length");
+        if (chunked && contentLength >= 0)
+            throw bad("a request must not have both Transfer-Encoding and Content-Length");
         if (chunked && minor == 0) throw bad("Transfer-Encoding is not allowed in HTTP/1.0");
         int expect = fields.first(KnownField.EXPECT);
         if (expect >= 0 && !fields.valueIs(expect, "100-continue"))

@@ -83,7 +83,8 @@ public final class RequestFields {
                     tooLong = true;
                 }
                 if (unpacked > most)
-                    throw Http2Exception.connectionError(Http2Error.ENHANCE_YOUR_CALM, "the headers are too large after decompression");
+                    throw Http2Exception.connectionError(
+                            Http2Error.ENHANCE_YOUR_CALM, "the headers are too large after decompression");
                 return passing;
             }
         };
@@ -128,7 +129,8 @@ public final class RequestFields {
             case "connection", "keep-alive", "proxy-connection", "transfer-encoding", "upgrade" ->
                 fault = "connection-specific headers are not allowed in HTTP/2";
             case "te" -> {
-                if (!value.contentEqualsIgnoreCase("trailers")) fault = "the only TE header value allowed in HTTP/2 is trailers";
+                if (!value.contentEqualsIgnoreCase("trailers"))
+                    fault = "the only TE header value allowed in HTTP/2 is trailers";
             }
             case "content-length" -> {
                 lengthCame = true;

@@ -161,17 +161,20 @@ public final class ServerConnection {
     }
 
     private void trailers(ServerStream stream, boolean last) {
-        Optional<String> fault = last ? fields.faultAsTrailers() : Optional.of("the trailers do not end the HTTP/2 stream");
+        Optional<String> fault =
+                last ? fields.faultAsTrailers() : Optional.of("the trailers do not end the HTTP/2 stream");
         if (fault.isPresent() && !stream.isRequestEnded()) table.malformed(stream, fault.get());
         else stream.received(Unpooled.EMPTY_BUFFER, 0, true);
     }
 
     private void requireOpened(int id) throws Http2Exception {
-        if (id > lastOpened || id % 2 == 0) throw connectionError(PROTOCOL_ERROR, "received a frame for an HTTP/2 stream that was never opened");
+        if (id > lastOpened || id % 2 == 0)
+            throw connectionError(PROTOCOL_ERROR, "received a frame for an HTTP/2 stream that was never opened");
     }
 
     private void requireCalm() throws Http2Exception {
-        if (waste > WASTE_BURST) throw connectionError(ENHANCE_YOUR_CALM, "the client sent too many RST_STREAM, SETTINGS or PING frames");
+        if (waste > WASTE_BURST)
+            throw connectionError(ENHANCE_YOUR_CALM, "the client sent too many RST_STREAM, SETTINGS or PING frames");
     }
 
     private void wasted() throws Http2Exception {
@@ -215,10 +218,12 @@ public final class ServerConnection {
         @Override
         public void onHeadersRead(ChannelHandlerContext at, int id, Http2Headers empty, int padding, boolean last)
                 throws Http2Exception {
-            if (id % 2 == 0) throw connectionError(PROTOCOL_ERROR, "HTTP/2 streams opened by a client must have odd IDs");
+            if (id % 2 == 0)
+                throw connectionError(PROTOCOL_ERROR, "HTTP/2 streams opened by a client must have odd IDs");
             if (id > lastOpened) open(id, last);
             else if (streams.get(id) instanceof ServerStream stream) trailers(stream, last);
-            else if (id > lastReset) throw connectionError(STREAM_CLOSED, "received a frame for a closed HTTP/2 stream");
+            else if (id > lastReset)
+                throw connectionError(STREAM_CLOSED, "received a frame for a closed HTTP/2 stream");
             else waste++;
             requireCalm();
         }
@@ -265,7 +270,8 @@ public final class ServerConnection {
         @Override
         public void onWindowUpdateRead(ChannelHandlerContext at, int id, int more) throws Http2Exception {
             if (id == 0) {
-                if (!turns.widen(more)) throw connectionError(FLOW_CONTROL_ERROR, "the HTTP/2 flow control window is too large");
+                if (!turns.widen(more))
+                    throw connectionError(FLOW_CONTROL_ERROR, "the HTTP/2 flow control window is too large");
                 return;
             }
             requireOpened(id);

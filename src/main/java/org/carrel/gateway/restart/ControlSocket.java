@@ -79,7 +79,10 @@ public final class ControlSocket implements AutoCloseable {
                 else asker.close();
             }
         } catch (IOException broken) {
-            log.error("control socket failed, hot upgrades are unavailable until Carrel is restarted path={}", path, broken);
+            log.error(
+                    "control socket failed, hot upgrades are unavailable until Carrel is restarted path={}",
+                    path,
+                    broken);
         }
     }
 
@@ -109,7 +112,9 @@ public final class ControlSocket implements AutoCloseable {
     /// @return the socket is now the successor's
     private boolean give(PacketSocket asker, Ask ask) throws IOException {
         if (ask.protocol() != Message.PROTOCOL) {
-            asker.send(Message.text(new Refused("the new process uses handover protocol version " + ask.protocol() + ", but the running process uses version " + Message.PROTOCOL + "; stop the running Carrel, then start the new version")));
+            asker.send(Message.text(new Refused("the new process uses handover protocol version " + ask.protocol()
+                    + ", but the running process uses version " + Message.PROTOCOL
+                    + "; stop the running Carrel, then start the new version")));
             return false;
         }
         if (!taken.compareAndSet(false, true)) {
@@ -154,7 +159,8 @@ public final class ControlSocket implements AutoCloseable {
 
     private static void awaitReady(PacketSocket asker, Ask ask) throws IOException {
         Message said = Message.parse(asker.receive(READY_PATIENCE).text());
-        if (!(said instanceof Ready)) throw new IOException("the new process " + ask.pid() + " sent an unexpected message: " + said);
+        if (!(said instanceof Ready))
+            throw new IOException("the new process " + ask.pid() + " sent an unexpected message: " + said);
     }
 
     /// Its file stays: the next one takes its place.

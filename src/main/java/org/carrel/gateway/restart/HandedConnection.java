@@ -11,7 +11,8 @@ public record HandedConnection(Handed what, List<Integer> files) {
     public HandedConnection {
         files = List.copyOf(files);
         if (files.size() != what.files())
-            throw new IllegalArgumentException("a handed-over connection has an unexpected number of file descriptors: " + files.size());
+            throw new IllegalArgumentException(
+                    "a handed-over connection has an unexpected number of file descriptors: " + files.size());
     }
 
     /// @throws IOException when sockets are missing; those that came are closed

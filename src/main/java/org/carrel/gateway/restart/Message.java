@@ -226,7 +226,8 @@ public sealed interface Message {
     static Message parse(String text) throws IOException {
         int space = text.indexOf(' ');
         Class<? extends Message> type = space < 0 ? null : WORDS.get(text.substring(0, space));
-        if (type == null) throw new IOException("received a control message that this version of Carrel does not support");
+        if (type == null)
+            throw new IOException("received a control message that this version of Carrel does not support");
         return Json.readAnswer(text.substring(space + 1).getBytes(UTF_8), type);
     }
 

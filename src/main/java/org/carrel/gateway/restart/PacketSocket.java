@@ -103,7 +103,8 @@ public final class PacketSocket implements AutoCloseable {
             if (result == -SystemCalls.ENOENT || result == -SystemCalls.ECONNREFUSED)
                 throw new NobodyException("no process is listening on " + path);
             if (result == -SystemCalls.EACCES)
-                throw new IOException(path + ": permission denied; run the command as root or as the user that started Carrel");
+                throw new IOException(
+                        path + ": permission denied; run the command as root or as the user that started Carrel");
             if (result < 0) throw new IOException("could not connect to " + path + ": errno " + -result);
             return socket;
         } catch (IOException | RuntimeException failed) {
@@ -195,7 +196,8 @@ public final class PacketSocket implements AutoCloseable {
             do length = SystemCalls.RECVMSG.call(descriptor, message, MSG_CMSG_CLOEXEC);
             while (length == -SystemCalls.EINTR);
             // reset: it went without having read what we sent
-            if (length == 0 || length == -SystemCalls.ECONNRESET) throw new EOFException("the other Carrel process closed the connection");
+            if (length == 0 || length == -SystemCalls.ECONNRESET)
+                throw new EOFException("the other Carrel process closed the connection");
             if (length < 0) throw new IOException("could not receive a packet: errno " + -length);
             List<Integer> files = files(message);
             if (length > PACKET_BYTES || (message.get(JAVA_INT, 48) & MSG_TRUNCATED) != 0) {
@@ -219,7 +221,8 @@ public final class PacketSocket implements AutoCloseable {
             if (ready > 0) return;
             if (ready < 0 && ready != -SystemCalls.EINTR) throw new IOException("poll failed: errno " + -ready);
             if (System.nanoTime() - deadline >= 0)
-                throw new InterruptedIOException("the other Carrel process did not respond within " + patience.toMillis() + " ms");
+                throw new InterruptedIOException(
+                        "the other Carrel process did not respond within " + patience.toMillis() + " ms");
         }
     }
 

@@ -102,7 +102,8 @@ public final class Predecessor implements AutoCloseable {
     }
 
     private static Predecessor placed(PacketSocket socket, Place place, List<Integer> files) throws IOException {
-        if (files.size() <= OUTPUTS) throw new IOException("the running Carrel process did not hand over any listening sockets");
+        if (files.size() <= OUTPUTS)
+            throw new IOException("the running Carrel process did not hand over any listening sockets");
         List<Listening> listeners = new ArrayList<>();
         for (int file : files.subList(OUTPUTS, files.size())) listeners.add(Listening.received(file));
         return new Predecessor(socket, place, files.subList(0, OUTPUTS), listeners);

@@ -82,7 +82,8 @@ public final class ListenerCertificate implements AutoCloseable {
     /// why changed files aren't in use, or that the one in use ends within two weeks
     public Optional<String> problem() {
         String why = refused;
-        if (why != null) return Optional.of("could not load the new certificate, so the current certificate stays in use: " + why);
+        if (why != null)
+            return Optional.of("could not load the new certificate, so the current certificate stays in use: " + why);
         Instant ends = inUse.pair.ends();
         return time.instant().plus(SOON).isAfter(ends)
                 ? Optional.of("the certificate in " + chain + " expires at " + ends + "; renew the certificate")
@@ -113,7 +114,10 @@ public final class ListenerCertificate implements AutoCloseable {
             log.info("certificate reloaded file={} ends={}", chain, inUse.pair.ends());
         } catch (UnusableException | RuntimeException unusable) {
             refused = unusable.getMessage();
-            log.error("could not reload certificate, keeping the current one ends={} why=\"{}\"", inUse.pair.ends(), refused);
+            log.error(
+                    "could not reload certificate, keeping the current one ends={} why=\"{}\"",
+                    inUse.pair.ends(),
+                    refused);
         }
     }
 

@@ -79,7 +79,9 @@ public final class FrameTracker {
                 case FIRST, LENGTH, PAYLOAD -> 0;
             };
             boolean inHeader = part == At.LONG_LENGTH || part == At.MASK;
-            require(headerLeft >= (inHeader ? 1 : 0) && headerLeft <= left, "invalid position in the WebSocket frame header");
+            require(
+                    headerLeft >= (inHeader ? 1 : 0) && headerLeft <= left,
+                    "invalid position in the WebSocket frame header");
             require(length >= 0, "the WebSocket payload length must not be negative");
             require(inHeader || (part == At.PAYLOAD) == (length > 0), "invalid position in the WebSocket payload");
             require(mask >= 0 && mask < 256, "invalid WebSocket mask byte: " + mask);
@@ -141,7 +143,8 @@ public final class FrameTracker {
                 if (headerLeft == 4) mask = b;
                 if (--headerLeft == 0) payload();
             }
-            case PAYLOAD -> throw new IllegalStateException("the frame header parser was called inside a WebSocket payload");
+            case PAYLOAD ->
+                throw new IllegalStateException("the frame header parser was called inside a WebSocket payload");
         }
     }
 
@@ -149,7 +152,8 @@ public final class FrameTracker {
         last = (b & 0x80) != 0;
         opcode = b & 0x0f;
         boolean control = opcode >= CLOSE;
-        if ((b & 0x30) != 0 || (b & 0x40) != 0 && (!extended || control)) throw broken("a WebSocket frame has a reserved bit set");
+        if ((b & 0x30) != 0 || (b & 0x40) != 0 && (!extended || control))
+            throw broken("a WebSocket frame has a reserved bit set");
         if (opcode > 2 && opcode < CLOSE || opcode > 10) throw broken("a WebSocket frame uses a reserved opcode");
         if (control && !last) throw broken("WebSocket control frames must not be fragmented");
         if (!control && (opcode == 0) != fragmented) throw broken("WebSocket message fragments are out of order");
@@ -158,7 +162,11 @@ public final class FrameTracker {
     }
 
     private void length(int b) throws FrameException {
-        if ((b & 0x80) != 0 != masked) throw broken(masked ? "WebSocket frames from a client must be masked" : "WebSocket frames from a server must not be masked");
+        if ((b & 0x80) != 0 != masked)
+            throw broken(
+                    masked
+                            ? "WebSocket frames from a client must be masked"
+                            : "WebSocket frames from a server must not be masked");
         int seven = b & 0x7f;
         if (opcode >= CLOSE && seven > 125) throw broken("a WebSocket control frame is too long");
         if (opcode == CLOSE && seven == 1) throw broken("a WebSocket close frame has an invalid one-byte payload");
@@ -174,12 +182,14 @@ public final class FrameTracker {
     }
 
     private void longLength() throws FrameException {
-        if (length < 0 || length < (lengthBytes == 2 ? 126 : 65536)) throw broken("a WebSocket frame length does not use the shortest encoding");
+        if (length < 0 || length < (lengthBytes == 2 ? 126 : 65536))
+            throw broken("a WebSocket frame length does not use the shortest encoding");
         lengthKnown();
     }
 
     private void lengthKnown() throws FrameException {
-        if (length > mostPayload) throw new FrameException(FrameException.TOO_BIG, "a WebSocket frame exceeds the size limit");
+        if (length > mostPayload)
+            throw new FrameException(FrameException.TOO_BIG, "a WebSocket frame exceeds the size limit");
         if (masked) {
             headerLeft = 4;
             at = At.MASK;

@@ -28,7 +28,8 @@ class FormPartTest {
     void a_form_without_it_or_without_an_end_is_refused() {
         assertThatThrownBy(() -> read(METADATA + END, 9)).hasMessageContaining("no part named archive");
         assertThatThrownBy(() -> read(part("name=archive", "half of it"), 9)).hasMessageContaining("is truncated");
-        assertThatThrownBy(() -> read("--edge\r\n" + "x".repeat(5000), 9)).hasMessageContaining("headers of a part in the multipart form are too long");
+        assertThatThrownBy(() -> read("--edge\r\n" + "x".repeat(5000), 9))
+                .hasMessageContaining("headers of a part in the multipart form are too long");
     }
 
     @Test

@@ -131,7 +131,8 @@ class ControlSocketTest {
             assertThat(Message.parse(asker.receive(PATIENCE).text()))
                     .isInstanceOfSatisfying(
                             Refused.class,
-                            refused -> assertThat(refused.why()).contains("99", "the running process uses version " + Message.PROTOCOL));
+                            refused -> assertThat(refused.why())
+                                    .contains("99", "the running process uses version " + Message.PROTOCOL));
         }
     }
 

@@ -59,7 +59,8 @@ class ListenerCertificateTest {
             Files.writeString(files.key(), "gone wrong");
             Await.until("the fault is told", () -> certificate.problem().isPresent());
             assertThat(certificate.problem().orElseThrow())
-                    .contains("the current certificate stays in use", files.key().toString());
+                    .contains(
+                            "the current certificate stays in use", files.key().toString());
             assertThat(certificate.context()).isSameAs(before);
             second.replace(files);
             Await.until("the mended pair is in use", () -> certificate.context() != before);
