@@ -59,10 +59,10 @@ class ConnectFaceTest {
     void only_a_token_for_publishing_of_somebody_who_may_publish_is_let_in() throws Exception {
         TestRequest asked = request("GET /v1/user", "");
         assertThat(answer(asked.by(ADA, Proof.TOKEN)).status()).isEqualTo(200);
-        assertRefused(asked, 401, "a key is needed");
-        assertRefused(asked.by(ADA, Proof.COOKIE), 401, "a key is needed");
+        assertRefused(asked, 401, "an API key is required");
+        assertRefused(asked.by(ADA, Proof.COOKIE), 401, "an API key is required");
         assertRefused(asked.with("Authorization", "Key old"), 401, "unknown, revoked or expired");
-        assertRefused(asked.by(user("ada", "publishers", Scope.USE), Proof.TOKEN), 403, "isn't for publishing");
+        assertRefused(asked.by(user("ada", "publishers", Scope.USE), Proof.TOKEN), 403, "does not have the publish scope");
         assertRefused(asked.by(user("ada", "left", Scope.PUBLISH), Proof.TOKEN), 403, "does not have permission to publish");
         assertThat(json(answer(request("GET /server_settings", "")))
                         .get("version")
@@ -85,7 +85,7 @@ class ConnectFaceTest {
         ok(ADA, "POST " + content + "/permissions", grant("user", "ben", "owner"));
         assertThat(ok(BEN, byName, "").findValuesAsText("guid")).containsExactly(bens);
         ok(BEN, "DELETE /v1/content/" + bens, "");
-        assertRefused(request(byName, "").by(BEN, Proof.TOKEN), 409, "name it once by its id, " + guid);
+        assertRefused(request(byName, "").by(BEN, Proof.TOKEN), 409, "specify its ID once: " + guid);
         assertRefused(request("POST /v1/content", "{\"name\":\"tides\"}").by(ADA, Proof.TOKEN), 409, "with this name");
     }
 
@@ -104,7 +104,7 @@ class ConnectFaceTest {
     void a_draft_answers_at_its_own_address_and_is_live_only_when_activated() throws Exception {
         String bundle = upload("fine");
         String preview = "/content/" + guid + "/_bundle" + bundle + "/";
-        assertRefused(TestRequest.get(preview).by(ADA, Proof.TOKEN), 503, "hasn't started");
+        assertRefused(TestRequest.get(preview).by(ADA, Proof.TOKEN), 503, "has not started");
         assertThat(deployed("{\"bundle_id\":\"" + bundle + "\",\"activate\":false}")
                         .get("code")
                         .asInt())
@@ -112,7 +112,7 @@ class ConnectFaceTest {
         assertThat(answer(TestRequest.get(preview).by(ADA, Proof.TOKEN)).status())
                 .isEqualTo(200);
         TestRequest live = TestRequest.get("/content/" + guid + "/?year=2026");
-        assertRefused(live.by(ADA, Proof.TOKEN), 503, "hasn't started");
+        assertRefused(live.by(ADA, Proof.TOKEN), 503, "has not started");
         assertThat(ok(ADA, "GET " + content, "").get("app_mode").asText()).isEqualTo("unknown");
 
         deployed("{\"bundle_id\":\"" + bundle + "\"}");
@@ -142,7 +142,7 @@ class ConnectFaceTest {
                 .hasToString("[\"A\",\"B\"]");
         assertThat(ok(ADA, set, "[{\"name\":\"A\",\"value\":null}]")).hasToString("[\"B\"]");
         assertRefused(request(set, "[{\"name\":\"PATH\",\"value\":\"x\"}]").by(ADA, Proof.TOKEN), 400, "PATH");
-        assertRefused(request(set, "[{\"name\":").by(ADA, Proof.TOKEN), 400, "no JSON");
+        assertRefused(request(set, "[{\"name\":").by(ADA, Proof.TOKEN), 400, "not valid JSON");
     }
 
     @Test
@@ -161,7 +161,7 @@ class ConnectFaceTest {
         assertRefused(
                 request("POST " + permissions, grant("user", "ada", "viewer")).by(ADA, Proof.TOKEN),
                 400,
-                "needs an owner");
+                "must have at least one owner");
         assertRefused(
                 request("POST " + permissions, grant("user", "A b", "viewer")).by(ADA, Proof.TOKEN), 400, "user");
     }
@@ -173,7 +173,7 @@ class ConnectFaceTest {
         assertThat(changed.get("name").asText()).isEqualTo("tides");
         assertThat(changed.get("access_type").asText()).isEqualTo("logged_in");
         assertRefused(
-                request("PATCH " + content, "{\"access_type\":\"all\"}").by(ADA, Proof.TOKEN), 400, "need a sign-in");
+                request("PATCH " + content, "{\"access_type\":\"all\"}").by(ADA, Proof.TOKEN), 400, "require users to sign in");
         ok(ADA, "DELETE " + content, "");
         assertRefused(request("GET " + content, "").by(ADA, Proof.TOKEN), 404, "the app does not exist");
     }
@@ -191,9 +191,9 @@ class ConnectFaceTest {
         TestRequest who = signed(request("GET /users/current", ""));
         assertThat(json(answer(who)).get("username").asText()).isEqualTo("ada");
         claim = new Claim.Unknown();
-        assertRefused(who, 500, "isn't confirmed");
-        assertRefused(signed(request("GET /v1/user", "")), 500, "isn't confirmed");
-        assertRefused(signed(request("GET /v1/content", "")), 401, "isn't confirmed");
+        assertRefused(who, 500, "has not been confirmed");
+        assertRefused(signed(request("GET /v1/user", "")), 500, "has not been confirmed");
+        assertRefused(signed(request("GET /v1/content", "")), 401, "has not been confirmed");
         claim = new Claim.Ended();
         assertRefused(who, 401, "revoked");
     }
@@ -202,9 +202,9 @@ class ConnectFaceTest {
     void a_signature_holds_for_its_key_its_call_and_five_minutes() throws Exception {
         TestRequest read = request("GET " + content, "");
         TestRequest signed = signed(read);
-        assertRefused(SigningClient.of(CLIENT.token(), 2048).sign(read, lab.clock.instant()), 401, "isn't signed");
-        assertRefused(withHeadOf(signed, request("DELETE " + content, "")), 401, "isn't signed");
-        assertRefused(withHeadOf(signed, request("GET /v1/content", "")), 401, "isn't signed");
+        assertRefused(SigningClient.of(CLIENT.token(), 2048).sign(read, lab.clock.instant()), 401, "signature does not match");
+        assertRefused(withHeadOf(signed, request("DELETE " + content, "")), 401, "signature does not match");
+        assertRefused(withHeadOf(signed, request("GET /v1/content", "")), 401, "signature does not match");
         assertRefused(CLIENT.sign(read, lab.clock.instant().plusSeconds(302)), 403, "clock");
         lab.clock.advance(Duration.ofSeconds(299));
         assertThat(answer(signed).status()).isEqualTo(200);

@@ -160,7 +160,7 @@ class DockerLauncherTest extends LauncherContract {
                 new ResourceLimits(100, 500, 32L << 20)));
         Life end = awaitEnd(launch(limited));
         assertThat(end).isEqualTo(new Life.Exited(137));
-        assertThat(new End.Exited(137, List.of()).sentence()).contains("more memory than it may");
+        assertThat(new End.Exited(137, List.of()).sentence()).contains("exceeded its memory limit");
     }
 
     private static App app(Container container) {
