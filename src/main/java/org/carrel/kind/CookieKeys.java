@@ -42,7 +42,8 @@ public final class CookieKeys {
 
     /// Reads it now, if it can be read.
     public void look(String path) {
-        obstacle(path).ifPresent(why -> log.warn("could not read the secure cookie key of RStudio Server cause=\"{}\"", why));
+        obstacle(path)
+                .ifPresent(why -> log.warn("could not read the secure cookie key of RStudio Server cause=\"{}\"", why));
     }
 
     /// Why there is no such key, with the next step.
@@ -80,8 +81,8 @@ public final class CookieKeys {
         int end = 0;
         while (end < key.length && key[end] != 0) end++;
         if (end == 0)
-            throw new IOException(
-                    path + " starts with a NUL byte, which would let anyone sign in as any user;" + " delete the file so that RStudio Server generates a new key");
+            throw new IOException(path + " starts with a NUL byte, which would let anyone sign in as any user;"
+                    + " delete the file so that RStudio Server generates a new key");
         return Arrays.copyOf(key, end);
     }
 
@@ -91,22 +92,27 @@ public final class CookieKeys {
                 throw new IOException(
                         Files.exists(path, LinkOption.NOFOLLOW_LINKS)
                                 ? path + " is not a regular file"
-                                : path + " does not exist; start RStudio Server once to generate this key" + " file, then copy the file to all nodes and restart Carrel");
+                                : path + " does not exist; start RStudio Server once to generate this key"
+                                        + " file, then copy the file to all nodes and restart Carrel");
             int mode = (int) Files.getAttribute(path, "unix:mode", LinkOption.NOFOLLOW_LINKS);
             if ((mode & FORBIDDEN) != 0)
-                throw new IOException(path + " is accessible to other users, who could use the key to sign in as anyone; run chmod 600 " + path + ", and have RStudio Server generate a new key");
+                throw new IOException(path
+                        + " is accessible to other users, who could use the key to sign in as anyone; run chmod 600 "
+                        + path + ", and have RStudio Server generate a new key");
             byte[] key;
             try (var in = Files.newInputStream(path, LinkOption.NOFOLLOW_LINKS)) {
                 key = in.readNBytes(BYTES_MOST + 1);
             }
             if (key.length < SecureCookie.KEY_LEAST || key.length > BYTES_MOST)
-                throw new IOException(path + " is not a valid RStudio Server key: its size in bytes must be " + SecureCookie.KEY_LEAST + " to " + BYTES_MOST + ", not " + key.length);
+                throw new IOException(path + " is not a valid RStudio Server key: its size in bytes must be "
+                        + SecureCookie.KEY_LEAST + " to " + BYTES_MOST + ", not " + key.length);
             return counted(path, key);
         } catch (NoSuchFileException gone) {
             throw new IOException("file not found: " + path, gone);
         } catch (AccessDeniedException denied) {
             throw new IOException(
-                    path + " is not readable by Carrel; start Carrel as root, and restart it whenever the" + " key changes (Carrel reads the key before it drops root privileges)",
+                    path + " is not readable by Carrel; start Carrel as root, and restart it whenever the"
+                            + " key changes (Carrel reads the key before it drops root privileges)",
                     denied);
         }
     }

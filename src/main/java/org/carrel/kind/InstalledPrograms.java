@@ -66,27 +66,34 @@ final class InstalledPrograms {
     /// Why Shiny apps can't run here, with the next step.
     Optional<String> shinyObstacle() {
         if (!has("R"))
-            return Optional.of("R is not installed; run apt-get install r-base-core" + " r-cran-shiny, or install your system's R packages");
+            return Optional.of("R is not installed; run apt-get install r-base-core"
+                    + " r-cran-shiny, or install your system's R packages");
         return packages(NEEDS_SHINY).library().isPresent()
                 ? Optional.empty()
-                : Optional.of("the R package shiny is not installed; run apt-get install" + " r-cran-shiny, or install.packages(\"shiny\") in R (" + packages(NEEDS_SHINY).said() + ")");
+                : Optional.of("the R package shiny is not installed; run apt-get install"
+                        + " r-cran-shiny, or install.packages(\"shiny\") in R ("
+                        + packages(NEEDS_SHINY).said() + ")");
     }
 
     /// Why documents can't be shown here, with the next step. Ask after `shinyObstacle`.
     Optional<String> markdownObstacle() {
         return packages(NEEDS_MARKDOWN).markdown().isPresent()
                 ? Optional.empty()
-                : Optional.of("the R package rmarkdown, which this document needs, is not installed; run" + " apt-get install r-cran-rmarkdown, or install.packages(\"rmarkdown\") in R (" + packages(NEEDS_MARKDOWN).said() + ")");
+                : Optional.of("the R package rmarkdown, which this document needs, is not installed; run"
+                        + " apt-get install r-cran-rmarkdown, or install.packages(\"rmarkdown\") in R ("
+                        + packages(NEEDS_MARKDOWN).said() + ")");
     }
 
     /// Why Rserve can't run here, with the next step.
     Optional<String> rserveObstacle() {
         if (!has("R"))
-            return Optional.of("R is not installed; run apt-get install r-base-core" + " r-cran-rserve, or install your system's R packages");
+            return Optional.of("R is not installed; run apt-get install r-base-core"
+                    + " r-cran-rserve, or install your system's R packages");
         return rserve().isPresent()
                 ? Optional.empty()
-                : Optional.of(
-                        "the R package Rserve is not installed; run apt-get install" + " r-cran-rserve, or install.packages(\"Rserve\") in R (" + packages(NEEDS_RSERVE).said() + ")");
+                : Optional.of("the R package Rserve is not installed; run apt-get install"
+                        + " r-cran-rserve, or install.packages(\"Rserve\") in R ("
+                        + packages(NEEDS_RSERVE).said() + ")");
     }
 
     /// The program, to be started by `R CMD`.
@@ -151,12 +158,19 @@ final class InstalledPrograms {
         static Packages of(String answer) {
             Matcher matcher = ANSWER.matcher(answer);
             if (!matcher.find()) return none(answer);
-            return new Packages(path(matcher.group(1)), path(matcher.group(2)), path(matcher.group(3)), "R did not find the package");
+            return new Packages(
+                    path(matcher.group(1)),
+                    path(matcher.group(2)),
+                    path(matcher.group(3)),
+                    "R did not find the package");
         }
 
         static Packages none(String said) {
             return new Packages(
-                    Optional.empty(), Optional.empty(), Optional.empty(), said.isEmpty() ? "R did not find the package" : said);
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    said.isEmpty() ? "R did not find the package" : said);
         }
 
         private static Optional<String> path(String text) {

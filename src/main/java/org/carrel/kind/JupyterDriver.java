@@ -190,8 +190,10 @@ public final class JupyterDriver implements KindDriver {
                 : found(app).isEmpty())
             return Optional.of(
                     named.isEmpty()
-                            ? "Jupyter is not installed; run apt-get install jupyter-notebook" + " r-cran-irkernel, or install jupyterlab if your system provides it"
-                            : "the program " + named + " was not found; set command to " + LAB + ", " + NOTEBOOK + ", or the full path of one of them");
+                            ? "Jupyter is not installed; run apt-get install jupyter-notebook"
+                                    + " r-cran-irkernel, or install jupyterlab if your system provides it"
+                            : "the program " + named + " was not found; set command to " + LAB + ", " + NOTEBOOK
+                                    + ", or the full path of one of them");
         if (app.directory().isPresent()
                 && !Files.isDirectory(Path.of(app.directory().get())))
             return Optional.of("directory not found: " + app.directory().get());
@@ -206,7 +208,8 @@ public final class JupyterDriver implements KindDriver {
                 prefixOf(served.endpoint()) + "/api/kernels?no_track_activity=1",
                 header(served.secret()),
                 PATIENCE);
-        if (reply.status() != 200) throw new IOException("could not list the kernels: Jupyter responded with status " + reply.status());
+        if (reply.status() != 200)
+            throw new IOException("could not list the kernels: Jupyter responded with status " + reply.status());
         for (JsonNode kernel : JSON.readTree(reply.body()))
             if (kernel.path("execution_state").asText().equals("busy")) return true;
         return false;
@@ -224,7 +227,8 @@ public final class JupyterDriver implements KindDriver {
         return switch (endpoint) {
             case Endpoint.Unix unix ->
                 "/s/" + Path.of(unix.path()).resolve("..").normalize().getFileName();
-            case Endpoint.Tcp tcp -> throw new IllegalArgumentException("Jupyter must listen on a Unix socket, not on " + tcp);
+            case Endpoint.Tcp tcp ->
+                throw new IllegalArgumentException("Jupyter must listen on a Unix socket, not on " + tcp);
         };
     }
 

@@ -222,7 +222,9 @@ public interface KindDriver {
             public static final int MOST = 256;
 
             public Greeting {
-                require(bytes >= begins.length() && bytes <= MOST, "the greeting that a readiness probe expects can have at most " + MOST + " bytes");
+                require(
+                        bytes >= begins.length() && bytes <= MOST,
+                        "the greeting that a readiness probe expects can have at most " + MOST + " bytes");
             }
         }
     }

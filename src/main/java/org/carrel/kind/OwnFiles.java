@@ -18,7 +18,9 @@ final class OwnFiles {
         Map<String, String> files = new LinkedHashMap<>();
         for (String name : names) {
             try (InputStream in = OwnFiles.class.getResourceAsStream(place + name)) {
-                if (in == null) throw new IllegalStateException("a resource is missing from this Carrel installation: " + place + name);
+                if (in == null)
+                    throw new IllegalStateException(
+                            "a resource is missing from this Carrel installation: " + place + name);
                 files.put(name, new String(in.readAllBytes(), StandardCharsets.UTF_8));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

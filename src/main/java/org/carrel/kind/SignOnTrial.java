@@ -42,7 +42,9 @@ final class SignOnTrial {
         try {
             SocketHttp.Reply events = ask(server, "POST", "/events/get_events", headers, question, AT_ONCE);
             return events.status() == 200 && UNAUTHORIZED.matcher(events.body()).find()
-                    ? Optional.of("RStudio Server rejected the account " + account + "; the account must exist on this node, and its uid and groups must satisfy" + " auth-minimum-user-id and auth-required-user-group in /etc/rstudio/rserver.conf")
+                    ? Optional.of("RStudio Server rejected the account " + account
+                            + "; the account must exist on this node, and its uid and groups must satisfy"
+                            + " auth-minimum-user-id and auth-required-user-group in /etc/rstudio/rserver.conf")
                     : Optional.empty();
         } catch (SocketTimeoutException handedOn) {
             return Optional.empty(); // to an R that answers one page after the other
@@ -84,9 +86,13 @@ final class SignOnTrial {
 
     private static String away(String location) {
         if (location.contains("unsupported_browser"))
-            return "RStudio Server rejected Carrel as an unsupported browser; set" + " www-verify-user-agent=0 in /etc/rstudio/rserver.conf";
+            return "RStudio Server rejected Carrel as an unsupported browser; set"
+                    + " www-verify-user-agent=0 in /etc/rstudio/rserver.conf";
         if (location.contains("auth-sign-in"))
-            return "RStudio Server rejected Carrel's sign-in cookie because the two use different" + " keys; set secure-cookie-key to the file that RStudio Server reads (" + CookieKeys.FIRST + " if it exists, otherwise " + CookieKeys.SECOND + "); if the key has changed, restart RStudio Server and Carrel";
+            return "RStudio Server rejected Carrel's sign-in cookie because the two use different"
+                    + " keys; set secure-cookie-key to the file that RStudio Server reads (" + CookieKeys.FIRST
+                    + " if it exists, otherwise " + CookieKeys.SECOND
+                    + "); if the key has changed, restart RStudio Server and Carrel";
         return "RStudio Server unexpectedly redirected its start page to " + location.replaceAll("[^ -~]", "?");
     }
 

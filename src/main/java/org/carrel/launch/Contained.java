@@ -65,7 +65,9 @@ public record Contained(
     /// @param target absolute path inside
     public record Mount(String source, String target, boolean readOnly) {
         public Mount {
-            require(source.startsWith("/") && target.startsWith("/"), "the source and target of a container mount must be absolute paths");
+            require(
+                    source.startsWith("/") && target.startsWith("/"),
+                    "the source and target of a container mount must be absolute paths");
             // whoever may write to it is root on the machine
             require(!source.endsWith("/docker.sock"), "the Docker socket must not be mounted into a container");
         }
@@ -80,8 +82,12 @@ public record Contained(
         require(
                 labels.keySet().stream().noneMatch(name -> name.startsWith(Container.OUR_LABELS)),
                 "container labels must not start with the prefix that is reserved for Carrel");
-        require(groups.size() <= GROUPS_MOST && groups.stream().allMatch(group -> group > 0), "the container's group IDs must be greater than 0");
-        require(gpus.size() <= GPUS_MOST && gpus.stream().allMatch(GPU.asMatchPredicate()), "invalid GPU name in the container request");
+        require(
+                groups.size() <= GROUPS_MOST && groups.stream().allMatch(group -> group > 0),
+                "the container's group IDs must be greater than 0");
+        require(
+                gpus.size() <= GPUS_MOST && gpus.stream().allMatch(GPU.asMatchPredicate()),
+                "invalid GPU name in the container request");
         gpus = List.copyOf(gpus);
         groups = List.copyOf(groups);
         labels = Map.copyOf(labels);
@@ -172,7 +178,9 @@ public record Contained(
     public static Contained of(JsonNode json) {
         JsonNode host = json.path("HostConfig");
         String[] user = json.path("User").asText().split(":");
-        require(user.length == 2 && user[0].matches("[0-9]{1,9}") && user[1].matches("[0-9]{1,9}"), "invalid container user: expected UID:GID");
+        require(
+                user.length == 2 && user[0].matches("[0-9]{1,9}") && user[1].matches("[0-9]{1,9}"),
+                "invalid container user: expected UID:GID");
         Map<String, String> environment = new LinkedHashMap<>();
         for (String variable : texts(json.path("Env"))) {
             int end = variable.indexOf('=');

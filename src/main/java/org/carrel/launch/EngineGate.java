@@ -88,7 +88,10 @@ public final class EngineGate {
         try {
             request = checked(asker, engine, uids, persons);
         } catch (IllegalArgumentException | JsonProcessingException refused) {
-            answer(asker, "403 Forbidden", "Carrel blocked this request to the container engine: " + refused.getMessage());
+            answer(
+                    asker,
+                    "403 Forbidden",
+                    "Carrel blocked this request to the container engine: " + refused.getMessage());
             return;
         }
         SocketChannel there;
@@ -114,8 +117,10 @@ public final class EngineGate {
     public static String silence(IOException cause) {
         String why = String.valueOf(cause.getMessage());
         return why.contains("Permission denied")
-                ? "Carrel has no permission to open the Docker socket; start" + " Carrel as root, or add its user to the docker group"
-                : "the container engine is unreachable (" + why + "); install docker.io, or set node.docker.socket to the path of the engine's socket";
+                ? "Carrel has no permission to open the Docker socket; start"
+                        + " Carrel as root, or add its user to the docker group"
+                : "the container engine is unreachable (" + why
+                        + "); install docker.io, or set node.docker.socket to the path of the engine's socket";
     }
 
     private static void answer(SocketChannel asker, String status, String message) throws IOException {
@@ -135,9 +140,13 @@ public final class EngineGate {
         Matcher create = CREATE.matcher(wanted);
         if (create.matches()) {
             Contained contained = Contained.of(Mapper.JSON.readTree(readBody(asker, lines)));
-            require(Contained.name(contained.id()).equals(create.group(1)), "the container name does not match the session ID");
+            require(
+                    Contained.name(contained.id()).equals(create.group(1)),
+                    "the container name does not match the session ID");
             if (!persons.test(contained)) {
-                require(uids.test(contained.uid()), "uid " + contained.uid() + " is not one of the uids that Carrel uses for sessions");
+                require(
+                        uids.test(contained.uid()),
+                        "uid " + contained.uid() + " is not one of the uids that Carrel uses for sessions");
                 // another group's members may do more: docker's are root
                 require(
                         contained.gid() == contained.uid() && contained.groups().isEmpty(),
@@ -156,7 +165,9 @@ public final class EngineGate {
                     body);
         }
         require(!wanted.contains("..") && !wanted.contains("//"), "the request path must not contain \"..\" or \"//\"");
-        require(MAY_PASS.stream().anyMatch(may -> may.matcher(wanted).matches()), "sessions are not allowed to make the request " + wanted);
+        require(
+                MAY_PASS.stream().anyMatch(may -> may.matcher(wanted).matches()),
+                "sessions are not allowed to make the request " + wanted);
         Optional<String> login =
                 lines.stream().filter(line -> LOGIN.matcher(line).matches()).findFirst();
         return head(wanted + " HTTP/1.1", "Content-Length: 0", login.orElse("Accept: */*"));
@@ -188,15 +199,19 @@ public final class EngineGate {
     private static void requireReachable(String source, Contained user) throws IOException {
         Path path = Path.of(source);
         require(Files.exists(path), "the volume source " + source + " does not exist on this node");
-        require(path.toRealPath().equals(path), source + " contains a symbolic link; use the real path instead: " + path.toRealPath());
+        require(
+                path.toRealPath().equals(path),
+                source + " contains a symbolic link; use the real path instead: " + path.toRealPath());
         Path inner = path;
         for (Path above = path.getParent(); above != null; above = above.getParent()) {
             require(
                     (number(above, "mode") & 01) != 0,
-                    source + " is inside " + above + ", which sessions have no permission to enter; run: chmod o+x " + above);
+                    source + " is inside " + above + ", which sessions have no permission to enter; run: chmod o+x "
+                            + above);
             require(
                     !mayReplace(user, inner, above),
-                    "the session's user has permission to replace " + inner + "; make root the owner of " + above + " and remove write permission for everyone else");
+                    "the session's user has permission to replace " + inner + "; make root the owner of " + above
+                            + " and remove write permission for everyone else");
             inner = above;
         }
     }
@@ -218,7 +233,8 @@ public final class EngineGate {
         ByteBuffer one = ByteBuffer.allocate(1); // nothing of the body may be taken with it
         int ends = 0;
         while (ends < 4) {
-            if (asker.read(one.clear()) < 0) throw new EOFException("the connection closed before the request headers were complete");
+            if (asker.read(one.clear()) < 0)
+                throw new EOFException("the connection closed before the request headers were complete");
             byte b = one.get(0);
             head.write(b);
             require(head.size() <= HEAD_MOST, "the request headers are larger than " + HEAD_MOST + " bytes");
@@ -235,7 +251,9 @@ public final class EngineGate {
                 .orElse(0);
         require(length <= BODY_MOST, "the request body is larger than " + BODY_MOST + " bytes");
         ByteBuffer body = ByteBuffer.allocate(length);
-        while (body.hasRemaining()) if (asker.read(body) < 0) throw new EOFException("the connection closed before the request body was complete");
+        while (body.hasRemaining())
+            if (asker.read(body) < 0)
+                throw new EOFException("the connection closed before the request body was complete");
         return body.array();
     }
 

@@ -81,7 +81,8 @@ public final class Errands {
         Map<String, String> open = new HashMap<>(environment);
         open.keySet().retainAll(PROXIES);
         if (open.values().removeIf(value -> value.contains("@")))
-            log.warn("not using the HTTP proxy to download app files because its URL contains a" + " password next=\"set a proxy without a password in the app's env\"");
+            log.warn("not using the HTTP proxy to download app files because its URL contains a"
+                    + " password next=\"set a proxy without a password in the app's env\"");
         return open;
     }
 

@@ -21,7 +21,8 @@ public final class MachineEngines {
                     .newInstance(rental, time);
         } catch (InvocationTargetException refused) {
             throw new IOException(
-                    "could not create the EC2 client for the pool " + rental.pool() + ": " + refused.getCause(), refused);
+                    "could not create the EC2 client for the pool " + rental.pool() + ": " + refused.getCause(),
+                    refused);
         } catch (ReflectiveOperationException | LinkageError missing) {
             throw new IOException("the EC2 client library is not installed: " + missing, missing);
         }

@@ -119,7 +119,8 @@ public final class ArchiveStore {
 
     void requireRoom(long bytes) throws IOException, PublishRefusal {
         if (Files.getFileStore(PrivateDirectory.make(directory)).getUsableSpace() - bytes < reserveBytes)
-            throw new PublishRefusal(507, "the server does not have enough disk space for the app's files; contact an administrator");
+            throw new PublishRefusal(
+                    507, "the server does not have enough disk space for the app's files; contact an administrator");
     }
 
     /// As `PublishDesk.piece`.

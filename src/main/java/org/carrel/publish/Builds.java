@@ -101,7 +101,8 @@ public final class Builds implements AutoCloseable {
             error = "Carrel was stopped on " + parts.me() + " during the build. Publish again";
         } catch (RuntimeException bug) {
             log.error("build failed with an internal error app={} deployment={}", app.app(), deployment.id(), bug);
-            error = "an internal error occurred in Carrel; for details, search the log of " + parts.me() + " for " + deployment.id();
+            error = "an internal error occurred in Carrel; for details, search the log of " + parts.me() + " for "
+                    + deployment.id();
         }
         Deployment.Outcome outcome = new Deployment.Outcome(
                 release.isPresent() ? Deployment.State.SUCCEEDED : Deployment.State.FAILED,
@@ -136,7 +137,8 @@ public final class Builds implements AutoCloseable {
         for (String name : app.variables().removedSince(before)) said.say("The variable " + name + " was removed.");
         if (turns.availablePermits() == 0) said.say("Waiting for other builds on this server to finish.");
         if (!turns.tryAcquire(most.toMillis(), TimeUnit.MILLISECONDS))
-            throw new PublishRefusal(503, "the build timed out while waiting for other builds to finish; publish again later");
+            throw new PublishRefusal(
+                    503, "the build timed out while waiting for other builds to finish; publish again later");
         Release release;
         try {
             parts.others().fetch(version.bundle(), parts.archives());

@@ -57,7 +57,8 @@ final class BundleArchive {
         List<byte[]> manifests = new ArrayList<>();
         BundleArchive reading = new BundleArchive(mostBytes, (path, entry, content) -> {
             if (!path.equals(MANIFEST) || entry.isDirectory()) return;
-            if (entry.getSize() > MANIFEST_MOST) throw new PublishRefusal(413, MANIFEST + " is larger than the limit of 8 MiB");
+            if (entry.getSize() > MANIFEST_MOST)
+                throw new PublishRefusal(413, MANIFEST + " is larger than the limit of 8 MiB");
             manifests.clear();
             manifests.add(content.readAllBytes());
         });
@@ -142,7 +143,9 @@ final class BundleArchive {
     static PublishRefusal tooLarge(long mostBytes) {
         return new PublishRefusal(
                 413,
-                "the app's files are larger than " + (mostBytes >> 20) + " MiB; remove the files that the app does not need, or" + " ask an administrator to raise publishing.size");
+                "the app's files are larger than " + (mostBytes >> 20)
+                        + " MiB; remove the files that the app does not need, or"
+                        + " ask an administrator to raise publishing.size");
     }
 
     private static PublishRefusal refusal(String name, String why) {

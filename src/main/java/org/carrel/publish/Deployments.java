@@ -126,7 +126,10 @@ public final class Deployments implements AutoCloseable {
                 while (now(app, deployment).filter(Deployment::runs).isPresent())
                     look(app, deployment, Integer.MAX_VALUE, PublishDesk.WAIT_MOST, false);
             } catch (PublishRefusal unwritten) {
-                log.warn("could not track the deployment's progress id={} cause=\"{}\"", deployment.id(), unwritten.sentence());
+                log.warn(
+                        "could not track the deployment's progress id={} cause=\"{}\"",
+                        deployment.id(),
+                        unwritten.sentence());
             } catch (InterruptedException closing) {
                 Thread.currentThread().interrupt();
             } finally {
@@ -227,7 +230,8 @@ public final class Deployments implements AutoCloseable {
 
     private static String lastWord(PublishedApp app, Deployment deployment) {
         Optional<AppVersion> live = app.history().live();
-        String stays = live.map(it -> "Version " + it.number() + " is still live.").orElse("No version is live.");
+        String stays =
+                live.map(it -> "Version " + it.number() + " is still live.").orElse("No version is live.");
         Optional<AppVersion> version = app.history().version(deployment.version());
         if (!deployment.succeeded() || version.isEmpty()) return stays;
         String which = "Version " + version.get().number();

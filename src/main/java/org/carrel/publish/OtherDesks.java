@@ -94,7 +94,11 @@ public final class OtherDesks {
         try {
             at(node).learn(app);
         } catch (IOException unheard) {
-            log.info("could not send the published app's changes to another node node={} app={} cause=\"{}\"", node, app.app(), unheard.getMessage());
+            log.info(
+                    "could not send the published app's changes to another node node={} app={} cause=\"{}\"",
+                    node,
+                    app.app(),
+                    unheard.getMessage());
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         }
@@ -114,7 +118,10 @@ public final class OtherDesks {
             } catch (InterruptedIOException closing) {
                 throw new InterruptedException("interrupted while downloading an archive");
             } catch (IOException unheard) {
-                log.info("could not download an archive from another node node={} cause=\"{}\"", node.name(), unheard.getMessage());
+                log.info(
+                        "could not download an archive from another node node={} cause=\"{}\"",
+                        node.name(),
+                        unheard.getMessage());
             } catch (PublishRefusal refused) {
                 why = refused.sentence();
             }
@@ -145,7 +152,8 @@ public final class OtherDesks {
         private InputStream present() throws IOException {
             try {
                 if (piece.available() == 0 && !isLast)
-                    piece = take(desk.piece(digest, fetched).orElseThrow(() -> new IOException("the archive no longer exists on the other node")));
+                    piece = take(desk.piece(digest, fetched)
+                            .orElseThrow(() -> new IOException("the archive no longer exists on the other node")));
                 return piece;
             } catch (InterruptedException closing) {
                 throw new InterruptedIOException();

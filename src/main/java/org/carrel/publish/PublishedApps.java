@@ -80,7 +80,8 @@ public final class PublishedApps implements Publishing {
                 .findFirst()
                 .map(group -> "add you to the group " + group)
                 .orElse("add you to publishing.users");
-        throw new PublishRefusal(403, who.user() + " does not have permission to publish apps; ask an administrator to " + how);
+        throw new PublishRefusal(
+                403, who.user() + " does not have permission to publish apps; ask an administrator to " + how);
     }
 
     @Override
@@ -133,12 +134,16 @@ public final class PublishedApps implements Publishing {
     private PublishedApp owned(Asker asker, String name) throws PublishRefusal {
         PublishedApp app = changeable(asker, name);
         if (app.owners().contains(asker.who().user())) return app;
-        throw new PublishRefusal(403, "only the app's owners can do this; you can add yourself as an owner on the app's page");
+        throw new PublishRefusal(
+                403, "only the app's owners can do this; you can add yourself as an owner on the app's page");
     }
 
     private void requireHeard() throws PublishRefusal {
         if (!parts.isHeard().getAsBoolean())
-            throw new PublishRefusal(409, "this server only runs sessions and does not accept uploads;" + " publish to a server that hosts the portal");
+            throw new PublishRefusal(
+                    409,
+                    "this server only runs sessions and does not accept uploads;"
+                            + " publish to a server that hosts the portal");
     }
 
     @Override
@@ -151,10 +156,14 @@ public final class PublishedApps implements Publishing {
             List<PublishedApp> all = book.all();
             if (all.stream().filter(app -> app.publisher().equals(publisher)).count() >= MOST_OF_ONE)
                 throw new PublishRefusal(
-                        409, "you have reached the limit of " + MOST_OF_ONE + " published apps; delete an app that is no longer needed");
+                        409,
+                        "you have reached the limit of " + MOST_OF_ONE
+                                + " published apps; delete an app that is no longer needed");
             if (all.size() >= MOST)
                 throw new PublishRefusal(
-                        409, "the cluster has reached the limit of " + MOST + " published apps; ask an administrator to delete unused apps");
+                        409,
+                        "the cluster has reached the limit of " + MOST
+                                + " published apps; ask an administrator to delete unused apps");
             String guid = UUID.randomUUID().toString();
             PublishedApp app = PublishedApp.of(guid, newId(), publisher, names(guid, publisher, name, title), now());
             made = parts.shared().change(app, known -> known);
@@ -168,7 +177,10 @@ public final class PublishedApps implements Publishing {
                 && book.all().stream()
                         .filter(app -> !app.guid().equals(guid) && app.owners().contains(asker))
                         .anyMatch(app -> app.names().value().name().equals(name)))
-            throw new PublishRefusal(409, "you already have an app with this name; publish to" + " the existing app, or choose a different name");
+            throw new PublishRefusal(
+                    409,
+                    "you already have an app with this name; publish to"
+                            + " the existing app, or choose a different name");
         try {
             return AppNames.of(name, title, parts.catalog().taken(guid, asker));
         } catch (IllegalArgumentException senseless) {
@@ -294,7 +306,8 @@ public final class PublishedApps implements Publishing {
         return parts.toolchain()
                 .inspect(BundleArchive.check(bundle, mostBytes())
                         .manifest()
-                        .orElseThrow(() -> new PublishRefusal(400, "the bundle has no manifest.json in its top-level directory")));
+                        .orElseThrow(() ->
+                                new PublishRefusal(400, "the bundle has no manifest.json in its top-level directory")));
     }
 
     @Override
@@ -310,7 +323,9 @@ public final class PublishedApps implements Publishing {
                         ? found.history().version(version.getAsInt())
                         : found.history().versions().stream().findFirst())
                 .orElseThrow(() -> new PublishRefusal(
-                        404, "this version of the app does not exist; only the newest " + VersionHistory.VERSIONS_KEPT + " versions are kept"));
+                        404,
+                        "this version of the app does not exist; only the newest " + VersionHistory.VERSIONS_KEPT
+                                + " versions are kept"));
         if (!parts.catalog().hasItsName(found)) found = parts.shared().change(found, this::readdressed);
         Deployment deployment =
                 parts.deployments().begin(found, wanted, asker.who().person(), activates);

@@ -206,7 +206,10 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
                 .findFirst()
                 .flatMap(AppVersion::release)
                 .map(release -> here(app, release))
-                .or(() -> hindered(key, "this version does not exist or was not built; see" + " the app's page for the available versions"));
+                .or(() -> hindered(
+                        key,
+                        "this version does not exist or was not built; see"
+                                + " the app's page for the available versions"));
     }
 
     private Entry here(PublishedApp app, Release release) {

@@ -94,7 +94,8 @@ public final class ReleaseKeeper implements Troubles, AutoCloseable {
                     continue;
                 }
             } catch (IOException | RuntimeException broken) {
-                if (!threads.isShutdown()) log.error("could not update the files of published apps on this node", broken);
+                if (!threads.isShutdown())
+                    log.error("could not update the files of published apps on this node", broken);
             }
             book.awaitAfter(position, isWhole ? SWEEP_EVERY : AGAIN_AFTER);
         }
@@ -197,10 +198,12 @@ public final class ReleaseKeeper implements Troubles, AutoCloseable {
         return new TreeMap<>(lacking)
                 .entrySet().stream()
                         .limit(MOST)
-                        .map(it -> new Trouble(
-                                "source",
-                                "the published app " + it.getKey() + " cannot run on this node: " + it.getValue(),
-                                "the app still runs on nodes that meet its requirements; this node retries automatically"))
+                        .map(
+                                it -> new Trouble(
+                                        "source",
+                                        "the published app " + it.getKey() + " cannot run on this node: "
+                                                + it.getValue(),
+                                        "the app still runs on nodes that meet its requirements; this node retries automatically"))
                         .toList();
     }
 

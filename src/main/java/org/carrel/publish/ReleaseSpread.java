@@ -41,7 +41,9 @@ record ReleaseSpread(OtherDesks others, InstantSource time) {
         } finally {
             asking.forEach(Thread::interrupt);
         }
-        if (!isHeld) log.say("No other server has the new version yet. The other" + " servers will download it as soon as they can.");
+        if (!isHeld)
+            log.say("No other server has the new version yet. The other"
+                    + " servers will download it as soon as they can.");
     }
 
     private boolean holds(NodeName node, Release release) {

@@ -40,7 +40,8 @@ public record SharedBook(PublishedBook book, OtherDesks others) {
             throw new PublishRefusal(400, String.valueOf(senseless.getMessage()));
         } catch (IOException disk) {
             throw new PublishRefusal(
-                    507, "the server could not save the change (" + WriteFault.reason(disk) + "); contact an administrator");
+                    507,
+                    "the server could not save the change (" + WriteFault.reason(disk) + "); contact an administrator");
         }
         others.tell(changed);
         return changed;

@@ -100,7 +100,9 @@ public record TrialStart(PublishedCatalog catalog, Agent agent, Sessions session
 
     private static PublishRefusal untried(String why) {
         return new PublishRefusal(
-                503, "could not test whether the app starts: " + why + ". Publish again later; the installed packages are kept");
+                503,
+                "could not test whether the app starts: " + why
+                        + ". Publish again later; the installed packages are kept");
     }
 
     /// A start has a deadline of its own.
@@ -121,15 +123,16 @@ public record TrialStart(PublishedCatalog catalog, Agent agent, Sessions session
         List<String> lines = sessions.log(id, LINES_MOST);
         if (lines.isEmpty() && end instanceof End.Failed failed) lines = failed.lastLines();
         lines.forEach(log::output);
-        return new PublishRefusal(400, "the app failed to start: " + cause(lines).orElse(end.sentence()));
+        return new PublishRefusal(
+                400, "the app failed to start: " + cause(lines).orElse(end.sentence()));
     }
 
     /// As R and Python say it: the last error, with the lines that R indents below it.
     static Optional<String> cause(List<String> lines) {
         Matcher marked = BYTE_ORDER_MARK.matcher(String.join("\n", lines));
         if (marked.find())
-            return Optional.of(marked.group(1)
-                    + " starts with a byte order mark (BOM), which R on this" + " server cannot read; save the file as UTF-8 without BOM");
+            return Optional.of(marked.group(1) + " starts with a byte order mark (BOM), which R on this"
+                    + " server cannot read; save the file as UTF-8 without BOM");
         for (int i = lines.size() - 1; i >= 0; i--)
             if (TELLING.matcher(lines.get(i)).find())
                 return Optional.of(Stream.concat(

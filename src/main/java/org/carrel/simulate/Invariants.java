@@ -85,27 +85,37 @@ final class Invariants {
             if (!session.state().isLive()) continue;
             live++;
             committed = committed.plus(session.demand());
-            if (!keys.add(session.key())) fail("P2", "two sessions with the key " + session.key() + " are running on " + session.node());
+            if (!keys.add(session.key()))
+                fail("P2", "two sessions with the key " + session.key() + " are running on " + session.node());
             if (session.state() instanceof Reserved) watchReservation(agent, session);
             if (seen.add(session.id())) begun(agent, session);
         }
         Scenario.Machine spec = agent.host.spec;
         if (live > spec.places() || committed.memoryBytes() > spec.gib() * Host.GIB)
-            fail("P1", agent.host.name + " is over capacity: it runs " + live + " sessions that reserve " + committed + ", but its size is " + spec);
+            fail(
+                    "P1",
+                    agent.host.name + " is over capacity: it runs " + live + " sessions that reserve " + committed
+                            + ", but its size is " + spec);
     }
 
     private void watchReservation(SimulatedAgent agent, Session session) {
         Instant since = reservedSince.computeIfAbsent(session.id(), id -> agent.now());
         Duration limit = agent.host.rules().reservationLife().plusNanos(TICK * 1000);
         if (agent.now().isAfter(since.plus(limit)))
-            fail("P4", session.id() + " has been reserved since " + since + " and has still not expired at " + agent.now());
+            fail(
+                    "P4",
+                    session.id() + " has been reserved since " + since + " and has still not expired at "
+                            + agent.now());
     }
 
     private void begun(SimulatedAgent agent, Session session) {
         line.begun(session.key());
         if (world.homeOf(session.key()) instanceof HomeLocation.Local(var home)
                 && home.filter(node -> !node.equals(agent.host.name)).isPresent())
-            fail("home", session.key() + " was started on " + agent.host.name + ", but the user's home directory is on " + home.get());
+            fail(
+                    "home",
+                    session.key() + " was started on " + agent.host.name + ", but the user's home directory is on "
+                            + home.get());
         world.note("begun", agent.host.name, world.agenda.now(), session);
         if (calmFor() < STABLE
                 || world.agenda.now() - world.users.elsewhere.getOrDefault(session.key(), -STABLE * 100) < STABLE * 12)
@@ -116,7 +126,8 @@ final class Invariants {
                     if (live.key().equals(session.key()) && live.state().isLive())
                         fail(
                                 "P7",
-                                session.key() + " was started on " + agent.host.name + " as " + session.id() + " while it was already running on " + other.host.name + " as " + live.id());
+                                session.key() + " was started on " + agent.host.name + " as " + session.id()
+                                        + " while it was already running on " + other.host.name + " as " + live.id());
     }
 
     void reserved(SimulatedAgent agent, PlacementCall.Reserve reserve, NodeAnswer answer) {
@@ -146,7 +157,9 @@ final class Invariants {
                                 && gateway.toldFor(other, reserve.key()) - promises.underWay(reserve.token()) > TOLD)
                             fail(
                                     "P7",
-                                    reserve.key() + " was started on " + agent.host.name + " by gateway " + gateway.number + ", which knew that the session was already running on " + other.name);
+                                    reserve.key() + " was started on " + agent.host.name + " by gateway "
+                                            + gateway.number + ", which knew that the session was already running on "
+                                            + other.name);
     }
 
     private static boolean runs(Host host, SessionKey key) {
@@ -162,7 +175,8 @@ final class Invariants {
             // whose end was being written when the agent died isn't live any more
             boolean isDone = agent.host.journal.containsKey(id)
                     && agent.host.journal.get(id).endedAt().isPresent();
-            if (!live.contains(id) && !isDone) fail("P5", id + " is running on " + agent.host.name + ", but the restarted agent did not adopt it");
+            if (!live.contains(id) && !isDone)
+                fail("P5", id + " is running on " + agent.host.name + ", but the restarted agent did not adopt it");
         }
         for (Session session : agent.state().sessions()) seen.add(session.id());
     }
@@ -171,7 +185,10 @@ final class Invariants {
 
     void placed(Click click, Session session) {
         if (!session.key().equals(click.wanted().key()))
-            fail("P8", click.wanted().key() + " was given session " + session.id() + ", which belongs to " + session.key());
+            fail(
+                    "P8",
+                    click.wanted().key() + " was given session " + session.id() + ", which belongs to "
+                            + session.key());
     }
 
     void cancelled(String once) {
@@ -187,7 +204,8 @@ final class Invariants {
                 if (session.state().isLive() && once.equals(begunBy.get(session.id())) && isNobodys(session.id(), once))
                     fail(
                             "P18",
-                            "request " + once + " was canceled, but session " + session.id() + " is still " + session.state().word() + " on " + agent.host.name);
+                            "request " + once + " was canceled, but session " + session.id() + " is still "
+                                    + session.state().word() + " on " + agent.host.name);
     }
 
     private boolean isNobodys(SessionId id, String once) {
@@ -225,7 +243,8 @@ final class Invariants {
                 if (click.isOpen() && !(click.stage() instanceof PlacementStage.InLine))
                     fail(
                             "rest",
-                            click.wanted().key() + " did not finish by the end of the run: it is in stage " + click.stage() + " on gateway " + gateway.number);
+                            click.wanted().key() + " did not finish by the end of the run: it is in stage "
+                                    + click.stage() + " on gateway " + gateway.number);
         List<String> pending = new ArrayList<>();
         for (SimulatedAgent agent : world.agents)
             for (Session session : agent.state().sessions())

@@ -47,10 +47,14 @@ final class PoolInvariants {
 
     void launched() {
         long there = world.cloud.machines.stream().filter(CloudMachine::isThere).count();
-        if (there > world.greatest()) fail("P6", there + " machines exist, but the pool has only " + world.greatest() + " slots");
+        if (there > world.greatest())
+            fail("P6", there + " machines exist, but the pool has only " + world.greatest() + " slots");
         Optional<Long> ceiling = world.rules().cost().ceiling();
         if (ceiling.filter(most -> spent() > most).isPresent())
-            fail("ceiling", "a machine was launched although the cost so far (" + spent() + ") exceeds the monthly ceiling (" + ceiling + ")");
+            fail(
+                    "ceiling",
+                    "a machine was launched although the cost so far (" + spent() + ") exceeds the monthly ceiling ("
+                            + ceiling + ")");
     }
 
     /// in millionths, whatever the ledger says
@@ -67,7 +71,8 @@ final class PoolInvariants {
 
     void given(UserId user, SlotToken token) {
         UserId before = given.putIfAbsent(token, user);
-        if (before != null && !before.equals(user)) fail("given", token + " was assigned to two users: " + before + " and " + user);
+        if (before != null && !before.equals(user))
+            fail("given", token + " was assigned to two users: " + before + " and " + user);
     }
 
     void ending(CloudMachine machine) {
@@ -79,7 +84,9 @@ final class PoolInvariants {
                         .compareTo(machine.use().sinceInput())
                 <= 0;
         if (!machine.works() || isIdle) return;
-        world.users.at(machine).ifPresent(user -> fail("P9", machine.token + " was shut down while " + user + " was using it"));
+        world.users
+                .at(machine)
+                .ifPresent(user -> fail("P9", machine.token + " was shut down while " + user + " was using it"));
     }
 
     void decided(SimulatedManager manager, PoolEvent event, PoolState before, PoolState.Step step) {
@@ -87,7 +94,10 @@ final class PoolInvariants {
         PoolState next = step.next();
         int least = manager.rules().minFree();
         if (next.plan().coming() + next.plan().free() > 0 && next.plan().warm() < least)
-            fail("P17", "manager " + manager.number + " planned fewer warm machines than the minimum: " + next.plan().sentence());
+            fail(
+                    "P17",
+                    "manager " + manager.number + " planned fewer warm machines than the minimum: "
+                            + next.plan().sentence());
         if (event instanceof PoolEvent.Retire) return; // an administrator may
         boolean letsGo = step.effects().stream()
                 .anyMatch(effect -> effect instanceof PoolEffect.Tell(var token, var _, var order)
@@ -102,8 +112,8 @@ final class PoolInvariants {
         if (letsGo && free < next.plan().warm())
             fail(
                     "P17",
-                    "manager " + manager.number + " released a machine, which leaves fewer free machines (" + free + ") than planned: "
-                            + next.plan().sentence());
+                    "manager " + manager.number + " released a machine, which leaves fewer free machines (" + free
+                            + ") than planned: " + next.plan().sentence());
     }
 
     /// In the calm; what is wrong for a moment is a change under way.

@@ -68,7 +68,8 @@ final class Promises {
         if (promised.compareTo(token) > 0)
             Invariants.fail(
                     "P7",
-                    reserve.key() + " was started on " + agent.host.name + " with the outdated fencing token " + token + " after that node had responded to the token " + promised);
+                    reserve.key() + " was started on " + agent.host.name + " with the outdated fencing token " + token
+                            + " after that node had responded to the token " + promised);
         begunIn.put(session.id(), token);
         // a copy of a reservation that was refused can still come and find room; its asker takes it back
         boolean isCopy = refused.contains(new Refusal(agent, token));
@@ -86,7 +87,9 @@ final class Promises {
             if (isSameAsker && !refused.contains(new Refusal(other, token)))
                 Invariants.fail(
                         "P7",
-                        reserve.key() + " was started on " + agent.host.name + " although the same request already had a reservation on " + other.host.name + " for session " + live.id());
+                        reserve.key() + " was started on " + agent.host.name
+                                + " although the same request already had a reservation on " + other.host.name
+                                + " for session " + live.id());
         }
     }
 }

@@ -60,7 +60,10 @@ final class QueueWatch {
         for (String pair : withRoom) {
             long since = roomSince.computeIfAbsent(pair, key -> world.agenda.now());
             if (world.agenda.now() - since > limit)
-                Invariants.fail("P16", pair + ": the request is still waiting although the node has had free capacity since " + since / 1e6 + " s");
+                Invariants.fail(
+                        "P16",
+                        pair + ": the request is still waiting although the node has had free capacity since "
+                                + since / 1e6 + " s");
         }
     }
 
@@ -97,7 +100,9 @@ final class QueueWatch {
             else if (world.agenda.now() - entry.getValue().at() > SERVED_WITHIN)
                 Invariants.fail(
                         "P15",
-                        entry.getKey().asker + " has been waiting since " + entry.getKey().inLineSince / 1e6 + " s and was overtaken by " + entry.getValue().by() + " at " + entry.getValue().at() / 1e6 + " s");
+                        entry.getKey().asker + " has been waiting since " + entry.getKey().inLineSince / 1e6
+                                + " s and was overtaken by " + entry.getValue().by() + " at "
+                                + entry.getValue().at() / 1e6 + " s");
         }
     }
 

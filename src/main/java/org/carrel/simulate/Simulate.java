@@ -41,7 +41,8 @@ public final class Simulate {
         double seconds = (System.nanoTime() - began) / 1e9;
         out.printf(
                 Locale.ROOT,
-                "%d clusters (seeds %d to %d), %.1f simulated hours, %d steps in" + " %.1f s (%.0f times faster than real time), violations: %d%n",
+                "%d clusters (seeds %d to %d), %.1f simulated hours, %d steps in"
+                        + " %.1f s (%.0f times faster than real time), violations: %d%n",
                 report.scenarios(),
                 first,
                 first + report.scenarios() - 1,

@@ -120,7 +120,8 @@ final class SimulatedAgent {
                     keyLock = step.next();
                     answer.accept(new PlacementReply.OfKeyLock(step.answer()));
                 }
-                case PlacementCall.ForQuota other -> throw new IllegalStateException("unexpected quota call during a placement: " + other);
+                case PlacementCall.ForQuota other ->
+                    throw new IllegalStateException("unexpected quota call during a placement: " + other);
                 case PlacementCall.Look(var ask, var selection) -> answer.accept(new PlacementReply.OfAgent(look(ask)));
                 case PlacementCall.Reserve reserve -> answer.accept(new PlacementReply.OfAgent(reserve(reserve)));
                 case PlacementCall.Withdraw(var withdraw) -> answer.accept(new PlacementReply.OfAgent(on(withdraw)));
@@ -220,7 +221,10 @@ final class SimulatedAgent {
         Host.Note note = new Host.Note(session, startTimeout, false, false, Optional.empty(), Optional.empty());
         life.in(intent, () -> host.journal.put(session.id(), note));
         if (!world.scenario.setup().lasting() && world.lot(session, 6, 30) == 0) {
-            life.in(spawn, () -> on(new NodeEvent.NotLaunched(session.id(), new End.Failed("simulated start failure", List.of()))));
+            life.in(
+                    spawn,
+                    () -> on(new NodeEvent.NotLaunched(
+                            session.id(), new End.Failed("simulated start failure", List.of()))));
             return;
         }
         life.in(spawn, () -> world.programs.start(host, session));

@@ -36,7 +36,10 @@ final class SimulatedCopy {
         if (!gate.enter(seats)) return false;
         serves.add(connection);
         if (serves.size() > seats)
-            Invariants.fail("P12", "replica " + number + " has " + seats + " seats, but the number of connected clients is " + serves.size());
+            Invariants.fail(
+                    "P12",
+                    "replica " + number + " has " + seats + " seats, but the number of connected clients is "
+                            + serves.size());
         if (serves.size() == seats) roomSince = Long.MAX_VALUE;
         return true;
     }

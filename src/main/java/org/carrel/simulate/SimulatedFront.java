@@ -123,7 +123,8 @@ final class SimulatedFront {
 
     private Client taken(long number) {
         Client client = line.remove(number);
-        if (client == null) throw new Violation("lost", "the front routed client " + number + ", which was not in its queue");
+        if (client == null)
+            throw new Violation("lost", "the front routed client " + number + ", which was not in its queue");
         return client;
     }
 
@@ -133,7 +134,8 @@ final class SimulatedFront {
         if (!line.isEmpty() && line.firstKey() < client.number())
             Invariants.fail(
                     "P15",
-                    "front " + number + " routed client " + client.number() + " to a replica while the earlier client " + line.firstKey() + " was still waiting");
+                    "front " + number + " routed client " + client.number() + " to a replica while the earlier client "
+                            + line.firstKey() + " was still waiting");
         Connection connection = new Connection(client, copy);
         open.add(connection);
         world.agenda.in(GIVEN_UP, () -> {
@@ -192,7 +194,9 @@ final class SimulatedFront {
         seeking.remove(client.number());
         long waited = world.agenda.now() - client.came();
         if (waited < world.scenario.patience() && line.size() < rules.waiting())
-            Invariants.fail("lost", "client " + client.number() + " was rejected before its timeout, after " + waited / 1e6 + " s");
+            Invariants.fail(
+                    "lost",
+                    "client " + client.number() + " was rejected before its timeout, after " + waited / 1e6 + " s");
     }
 
     // ---- words
@@ -227,8 +231,12 @@ final class SimulatedFront {
     /// When all is over.
     void settled() {
         if (!alive) return;
-        if (!seeking.isEmpty()) Invariants.fail("lost", "front " + number + " never served or rejected these clients: " + seeking.keySet());
+        if (!seeking.isEmpty())
+            Invariants.fail("lost", "front " + number + " never served or rejected these clients: " + seeking.keySet());
         if (balancerState.waiting() > 0 || !words.isEmpty())
-            Invariants.fail("rest", "front " + number + " still has waiting clients or open seat requests at the end of the run: " + balancerState.waiting() + ", " + words);
+            Invariants.fail(
+                    "rest",
+                    "front " + number + " still has waiting clients or open seat requests at the end of the run: "
+                            + balancerState.waiting() + ", " + words);
     }
 }

@@ -33,8 +33,9 @@ public final class Simulator {
     public record Finding(long seed, String violation, int inputs, List<String> fewest, List<String> trace) {
         @Override
         public String toString() {
-            return "seed " + seed + ": " + violation + "\n" + fewest.size() + " of " + inputs + " inputs are enough to reproduce the violation:\n  " + String.join("\n  ", fewest) + "\nlast lines of the trace:\n  "
-                    + String.join("\n  ", trace);
+            return "seed " + seed + ": " + violation + "\n" + fewest.size() + " of " + inputs
+                    + " inputs are enough to reproduce the violation:\n  " + String.join("\n  ", fewest)
+                    + "\nlast lines of the trace:\n  " + String.join("\n  ", trace);
         }
     }
 

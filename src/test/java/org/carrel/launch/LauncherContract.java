@@ -166,7 +166,8 @@ public abstract class LauncherContract {
         launcher.replaceFile(spec.id(), "note", "new text\n");
         assertThatThrownBy(() -> launcher.replaceFile(spec.id(), "other", "text"))
                 .isInstanceOf(IOException.class);
-        assertThatThrownBy(() -> launcher.replaceFile(spec.id(), "log", "text")).hasMessageContaining("reserved for Carrel");
+        assertThatThrownBy(() -> launcher.replaceFile(spec.id(), "log", "text"))
+                .hasMessageContaining("reserved for Carrel");
         awaitEnd(handle);
         String[] lines = log(spec).split("\n");
         assertThat(lines).containsExactly("here", "new text", "400-" + lines[3], lines[3]);

@@ -62,8 +62,10 @@ class ConnectFaceTest {
         assertRefused(asked, 401, "an API key is required");
         assertRefused(asked.by(ADA, Proof.COOKIE), 401, "an API key is required");
         assertRefused(asked.with("Authorization", "Key old"), 401, "unknown, revoked or expired");
-        assertRefused(asked.by(user("ada", "publishers", Scope.USE), Proof.TOKEN), 403, "does not have the publish scope");
-        assertRefused(asked.by(user("ada", "left", Scope.PUBLISH), Proof.TOKEN), 403, "does not have permission to publish");
+        assertRefused(
+                asked.by(user("ada", "publishers", Scope.USE), Proof.TOKEN), 403, "does not have the publish scope");
+        assertRefused(
+                asked.by(user("ada", "left", Scope.PUBLISH), Proof.TOKEN), 403, "does not have permission to publish");
         assertThat(json(answer(request("GET /server_settings", "")))
                         .get("version")
                         .asText())
@@ -173,7 +175,9 @@ class ConnectFaceTest {
         assertThat(changed.get("name").asText()).isEqualTo("tides");
         assertThat(changed.get("access_type").asText()).isEqualTo("logged_in");
         assertRefused(
-                request("PATCH " + content, "{\"access_type\":\"all\"}").by(ADA, Proof.TOKEN), 400, "require users to sign in");
+                request("PATCH " + content, "{\"access_type\":\"all\"}").by(ADA, Proof.TOKEN),
+                400,
+                "require users to sign in");
         ok(ADA, "DELETE " + content, "");
         assertRefused(request("GET " + content, "").by(ADA, Proof.TOKEN), 404, "the app does not exist");
     }
@@ -202,7 +206,10 @@ class ConnectFaceTest {
     void a_signature_holds_for_its_key_its_call_and_five_minutes() throws Exception {
         TestRequest read = request("GET " + content, "");
         TestRequest signed = signed(read);
-        assertRefused(SigningClient.of(CLIENT.token(), 2048).sign(read, lab.clock.instant()), 401, "signature does not match");
+        assertRefused(
+                SigningClient.of(CLIENT.token(), 2048).sign(read, lab.clock.instant()),
+                401,
+                "signature does not match");
         assertRefused(withHeadOf(signed, request("DELETE " + content, "")), 401, "signature does not match");
         assertRefused(withHeadOf(signed, request("GET /v1/content", "")), 401, "signature does not match");
         assertRefused(CLIENT.sign(read, lab.clock.instant().plusSeconds(302)), 403, "clock");

@@ -261,7 +261,8 @@ class PublishedAppsTest {
         assertThatThrownBy(() -> at(1).create(ADA, "mine", "")).hasMessageContaining("add you to the group publishers");
         assertThatThrownBy(() -> at(1).upload(asker("ben"), "tides", bundle("x")))
                 .hasMessageContaining("does not have permission to publish");
-        assertThatThrownBy(() -> at(1).upload(ADMIN, "tides", bundle("x"))).hasMessageContaining("only the app's owners");
+        assertThatThrownBy(() -> at(1).upload(ADMIN, "tides", bundle("x")))
+                .hasMessageContaining("only the app's owners");
         assertThatThrownBy(() -> at(1).trust(BEN, "tides", true)).hasMessageContaining("only an administrator");
     }
 
@@ -294,7 +295,8 @@ class PublishedAppsTest {
 
         assertThat(addresses)
                 .containsExactly("q3-umsaetze", "old", "x".repeat(40), "tides-2", "hello-2", "app", "app-2");
-        assertThatThrownBy(() -> at(3).create(CLEO, "_old", "")).hasMessageContaining("you already have an app with this name");
+        assertThatThrownBy(() -> at(3).create(CLEO, "_old", ""))
+                .hasMessageContaining("you already have an app with this name");
         assertThat(at(3).rename(CLEO, "app", "", "Sea level").app().value()).isEqualTo("sea-level");
     }
 

@@ -95,9 +95,12 @@ final class ContainerLogs {
             if (stream < 0) return mark;
             in.skipNBytes(3);
             int length = in.readInt();
-            if (length < 0 || length > FRAME_MOST) throw new IOException("the container engine sent a log frame with an invalid length of " + length + " bytes");
+            if (length < 0 || length > FRAME_MOST)
+                throw new IOException(
+                        "the container engine sent a log frame with an invalid length of " + length + " bytes");
             byte[] piece = in.readNBytes(length);
-            if (piece.length < length) throw new EOFException("the container's log stream ended in the middle of a frame");
+            if (piece.length < length)
+                throw new EOFException("the container's log stream ended in the middle of a frame");
             if (stream == OF_THE_ENGINE) {
                 if (!mark.isBroken()) out.write(piece);
                 mark = new Mark(mark.last(), mark.pieces(), true);

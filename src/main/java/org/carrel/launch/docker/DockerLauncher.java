@@ -45,8 +45,9 @@ public final class DockerLauncher implements Launcher {
     /// of what the engine said about which containers run
     private static final Duration LIST_AGE = Duration.ofMillis(200);
 
-    private static final String ROOTLESS =
-            "this node cannot run containers because its container engine is" + " rootless, which prevents sessions from running as separate users; set" + " node.docker.socket to the socket of an engine that runs as root";
+    private static final String ROOTLESS = "this node cannot run containers because its container engine is"
+            + " rootless, which prevents sessions from running as separate users; set"
+            + " node.docker.socket to the socket of an engine that runs as root";
     /// From here on what is mounted below a read-only mount is read-only too.
     /// Source: Engine API, "Version history", v1.44
     private static final Version ALL_BELOW = Version.parse("1.44");
@@ -128,12 +129,12 @@ public final class DockerLauncher implements Launcher {
 
     @Override
     public Handle launch(LaunchSpec spec) throws LaunchException, InterruptedException {
-        Container container =
-                spec.container().orElseThrow(() -> new LaunchException("the app's settings do not specify a container image"));
+        Container container = spec.container()
+                .orElseThrow(() -> new LaunchException("the app's settings do not specify a container image"));
         if (!(spec.endpoint() instanceof Endpoint.Unix(var socket))
                 || !boxes.sockets(spec.id()).equals(Path.of(socket).getParent()))
-            throw new LaunchException(
-                    "a container must listen on a socket in " + boxes.sockets(spec.id()) + ", not on " + spec.endpoint());
+            throw new LaunchException("a container must listen on a socket in " + boxes.sockets(spec.id()) + ", not on "
+                    + spec.endpoint());
         long began = System.nanoTime();
         JsonNode image = images.present(container);
         Map<String, String> named = users.of(image.path("Id").asText(), mark());
@@ -200,8 +201,8 @@ public final class DockerLauncher implements Launcher {
         List<String> command = new ArrayList<>(spec.argv());
         if (command.isEmpty()) image.path("Cmd").forEach(word -> command.add(word.asText()));
         if (command.isEmpty() && image.path("Entrypoint").isEmpty())
-            throw new IllegalArgumentException(
-                    "the image " + container.image() + " has no default command, and the app's settings do not specify a command");
+            throw new IllegalArgumentException("the image " + container.image()
+                    + " has no default command, and the app's settings do not specify a command");
         Map<String, String> labels = new HashMap<>(container.labels());
         labels.putAll(spec.labels()); // who a session is for is not the app's to say
         return new Contained(
@@ -230,7 +231,8 @@ public final class DockerLauncher implements Launcher {
                 Version.parse(engine.get("/version").path("ApiVersion").asText("1"));
         if (version.compareTo(ALL_BELOW) >= 0) return;
         log.warn(
-                "file systems mounted inside a read-only volume stay writable" + " with Docker Engine older than 25 volume={} others={}",
+                "file systems mounted inside a read-only volume stay writable"
+                        + " with Docker Engine older than 25 volume={} others={}",
                 mount.source(),
                 below);
     }
@@ -289,7 +291,10 @@ public final class DockerLauncher implements Launcher {
         try {
             boxes.forget(id);
         } catch (IOException e) {
-            log.warn("could not remove the directories of a container that failed to start session={} cause={}", id, e.toString());
+            log.warn(
+                    "could not remove the directories of a container that failed to start session={} cause={}",
+                    id,
+                    e.toString());
         }
         return true;
     }
@@ -342,7 +347,9 @@ public final class DockerLauncher implements Launcher {
                     : new Life.Exited(state.path("ExitCode").asInt());
         } catch (IOException silent) {
             if (!isSilent)
-                log.warn("container engine is not responding, assuming that its sessions are still running cause={}", silent.toString());
+                log.warn(
+                        "container engine is not responding, assuming that its sessions are still running cause={}",
+                        silent.toString());
             isSilent = true;
             return new Life.Alive();
         }
@@ -350,7 +357,8 @@ public final class DockerLauncher implements Launcher {
 
     private static SessionId id(Handle handle) {
         if (!handle.launcher().equals(NAME) || handle.version() != VERSION)
-            throw new IllegalArgumentException("expected a session handle of the " + NAME + " launcher, but got one of " + handle.launcher());
+            throw new IllegalArgumentException(
+                    "expected a session handle of the " + NAME + " launcher, but got one of " + handle.launcher());
         return new SessionId(handle.fields().getOrDefault("session", ""));
     }
 
@@ -441,7 +449,8 @@ public final class DockerLauncher implements Launcher {
 
     @Override
     public void clean(SessionId id, Handle handle) throws IOException {
-        if (!id(handle).equals(id)) throw new IOException("the handle belongs to session " + id(handle) + ", not to session " + id);
+        if (!id(handle).equals(id))
+            throw new IOException("the handle belongs to session " + id(handle) + ", not to session " + id);
         log(id);
         remove(id);
         boxes.empty(id);

@@ -53,7 +53,11 @@ final class ImageUsers {
             known.put(image, files);
             return files;
         } catch (IOException e) {
-            log.warn("could not read the image's users and groups, so user names" + " will be missing in its containers image={} because={}", image, e.toString());
+            log.warn(
+                    "could not read the image's users and groups, so user names"
+                            + " will be missing in its containers image={} because={}",
+                    image,
+                    e.toString());
             return Map.of();
         }
     }
@@ -105,7 +109,8 @@ final class ImageUsers {
         if (header.length() < TAR_HEADER) throw new IOException("the container engine sent an incomplete archive");
         int size = Integer.parseInt(
                 header.substring(TAR_SIZE_AT, TAR_SIZE_AT + TAR_SIZE_DIGITS).strip(), 8);
-        if (size > BYTES_MOST) throw new IOException("the image's /etc/passwd or /etc/group is larger than " + BYTES_MOST + " bytes");
+        if (size > BYTES_MOST)
+            throw new IOException("the image's /etc/passwd or /etc/group is larger than " + BYTES_MOST + " bytes");
         return new String(tar.readNBytes(size), StandardCharsets.UTF_8);
     }
 }

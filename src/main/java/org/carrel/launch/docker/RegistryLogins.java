@@ -59,7 +59,8 @@ record RegistryLogins(Path file, String programs) {
         } catch (IOException | IllegalArgumentException none) {
             return new Login(
                     Optional.empty(),
-                    Optional.of("could not get the credentials for the registry " + registry + " from " + file + ": " + none.getMessage()));
+                    Optional.of("could not get the credentials for the registry " + registry + " from " + file + ": "
+                            + none.getMessage()));
         }
     }
 
@@ -75,7 +76,8 @@ record RegistryLogins(Path file, String programs) {
             return Files.readAllBytes(file);
         } catch (IOException unreadable) {
             throw new IOException(
-                    "could not read the registry credentials (" + unreadable + "); set node.docker.login to a file that Carrel's system user can read",
+                    "could not read the registry credentials (" + unreadable
+                            + "); set node.docker.login to a file that Carrel's system user can read",
                     unreadable);
         }
     }

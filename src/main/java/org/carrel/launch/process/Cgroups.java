@@ -34,8 +34,8 @@ final class Cgroups {
     /// of a thousandth of a core in that time
     private static final long QUOTA_OF_ONE_MILLI = QUOTA_PERIOD / 1000;
 
-    private static final String OUT_OF_REACH =
-            "Carrel has no permission to write to control groups (cgroups); start" + " Carrel as root, or set limits on the container that Carrel runs in";
+    private static final String OUT_OF_REACH = "Carrel has no permission to write to control groups (cgroups); start"
+            + " Carrel as root, or set limits on the container that Carrel runs in";
 
     private static final Logger log = LoggerFactory.getLogger(Cgroups.class);
 
@@ -107,7 +107,9 @@ final class Cgroups {
                     : Optional.of(OUT_OF_REACH);
         Optional<SystemdScopes> scopes = SystemdScopes.find(root, base, machine);
         if (scopes.isPresent()) return withoutMemory(scopes.get().group());
-        return Optional.of("systemd enforces limits only for root and for users with" + " lingering enabled; run `loginctl enable-linger " + machine.lingering().getFileName() + "` as root, then restart Carrel");
+        return Optional.of("systemd enforces limits only for root and for users with"
+                + " lingering enabled; run `loginctl enable-linger "
+                + machine.lingering().getFileName() + "` as root, then restart Carrel");
     }
 
     private static boolean isUnified(Path root) {
@@ -118,7 +120,8 @@ final class Cgroups {
         try {
             return controllers(group).contains("memory")
                     ? Optional.empty()
-                    : Optional.of("the kernel's memory controller is disabled; add" + " `cgroup_enable=memory` to the kernel command line and reboot");
+                    : Optional.of("the kernel's memory controller is disabled; add"
+                            + " `cgroup_enable=memory` to the kernel command line and reboot");
         } catch (IOException unknown) {
             return Optional.empty(); // of a user's systemd that has yet to begin
         }
@@ -151,7 +154,8 @@ final class Cgroups {
                 Files.writeString(parent.resolve("cgroup.subtree_control"), all);
             return List.of(new Hierarchy("", carrel));
         } catch (IOException | UnsupportedOperationException e) {
-            unlimited("could not create control groups (" + e + "); if Carrel runs in a container, set limits on that container");
+            unlimited("could not create control groups (" + e
+                    + "); if Carrel runs in a container, set limits on that container");
             return List.of();
         }
     }
@@ -192,7 +196,9 @@ final class Cgroups {
 
     /// @param why with the next step
     private static void unlimited(String why) {
-        log.warn("session limits are not enforced, so a single" + " session can use all of this machine's memory: {}", why);
+        log.warn(
+                "session limits are not enforced, so a single" + " session can use all of this machine's memory: {}",
+                why);
     }
 
     static Cgroups none() {
@@ -224,7 +230,11 @@ final class Cgroups {
                 limit(hierarchy.controller(), group, limits);
                 joins.add(group.resolve("cgroup.procs"));
             } catch (IOException e) {
-                log.warn("could not create the session's cgroup session={} group={} because={}", id, group, e.toString());
+                log.warn(
+                        "could not create the session's cgroup session={} group={} because={}",
+                        id,
+                        group,
+                        e.toString());
             }
         }
         return Way.joining(joins);
@@ -286,7 +296,11 @@ final class Cgroups {
             try {
                 if (Files.isDirectory(group)) Files.writeString(group.resolve("cgroup.procs"), Long.toString(pid));
             } catch (IOException e) {
-                log.warn("could not move a process into the session's cgroup session={} pid={} because={}", leader.id(), pid, e.toString());
+                log.warn(
+                        "could not move a process into the session's cgroup session={} pid={} because={}",
+                        leader.id(),
+                        pid,
+                        e.toString());
             }
     }
 

@@ -120,7 +120,10 @@ final class Children {
             if (seen.isEmpty()) return;
             long waited = System.nanoTime() - began;
             if (waited > PATIENCE.toNanos()) {
-                log.warn("processes are still running after they were killed session={} pids={}", leader.id(), seen.keySet());
+                log.warn(
+                        "processes are still running after they were killed session={} pids={}",
+                        leader.id(),
+                        seen.keySet());
                 return;
             }
             boolean polite = waited < POLITE.toNanos();

@@ -114,7 +114,8 @@ final class ChunkedBytes {
 
     private static ByteBuffer exactly(SocketChannel channel, int length) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(length);
-        while (bytes.hasRemaining()) if (channel.read(bytes) < 0) throw new EOFException("the data stream ended unexpectedly");
+        while (bytes.hasRemaining())
+            if (channel.read(bytes) < 0) throw new EOFException("the data stream ended unexpectedly");
         return bytes.flip();
     }
 }

@@ -33,10 +33,16 @@ public record Directories(
     private static final Path USUAL_ENGINE = Path.of("/var/run/docker.sock");
 
     public Directories {
-        require(boxes.isAbsolute() && homes.isAbsolute() && run.isAbsolute(), "the directories for sessions, homes and sockets must be absolute paths");
+        require(
+                boxes.isAbsolute() && homes.isAbsolute() && run.isAbsolute(),
+                "the directories for sessions, homes and sockets must be absolute paths");
         rservers = List.copyOf(rservers);
-        require(rservers.size() <= RSERVERS_MOST, "apps can use at most " + RSERVERS_MOST + " different values of rserver");
-        require(run.toString().length() <= 75, "the directory path is too long for Unix sockets (at most 75 characters): " + run);
+        require(
+                rservers.size() <= RSERVERS_MOST,
+                "apps can use at most " + RSERVERS_MOST + " different values of rserver");
+        require(
+                run.toString().length() <= 75,
+                "the directory path is too long for Unix sockets (at most 75 characters): " + run);
     }
 
     public Directories(Path boxes, Path homes, Path run) {

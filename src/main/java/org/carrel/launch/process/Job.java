@@ -36,9 +36,13 @@ record Job(
         environment = Map.copyOf(environment);
         files = checked(files);
         require(!argv.isEmpty() && argv.size() <= 256, "a command must have 1 to 256 arguments, not " + argv.size());
-        require(!argv.getFirst().isEmpty() && !argv.getFirst().startsWith("-"), "invalid program name: " + argv.getFirst());
+        require(
+                !argv.getFirst().isEmpty() && !argv.getFirst().startsWith("-"),
+                "invalid program name: " + argv.getFirst());
         require(environment.size() <= 200, "too many environment variables (at most 200): " + environment.size());
-        require(directory.isEmpty() || directory.startsWith("/"), "the working directory must be an absolute path: " + directory);
+        require(
+                directory.isEmpty() || directory.startsWith("/"),
+                "the working directory must be an absolute path: " + directory);
         require(
                 argv.stream().mapToInt(String::length).sum() <= MAX_CHARACTERS,
                 "a command can have at most " + MAX_CHARACTERS + " characters");
@@ -46,12 +50,18 @@ record Job(
         for (String word : argv) text(word);
         text(directory);
         for (var variable : environment.entrySet()) {
-            require(VARIABLE.matcher(variable.getKey()).matches(), "invalid environment variable name: " + variable.getKey());
-            require(!variable.getKey().equals(Shim.MARKER), Shim.MARKER + " is a reserved environment variable that Carrel sets itself");
+            require(
+                    VARIABLE.matcher(variable.getKey()).matches(),
+                    "invalid environment variable name: " + variable.getKey());
+            require(
+                    !variable.getKey().equals(Shim.MARKER),
+                    Shim.MARKER + " is a reserved environment variable that Carrel sets itself");
             text(variable.getValue());
             size += variable.getValue().length();
         }
-        require(size <= MAX_CHARACTERS, "the environment variables can have at most " + MAX_CHARACTERS + " characters in total");
+        require(
+                size <= MAX_CHARACTERS,
+                "the environment variables can have at most " + MAX_CHARACTERS + " characters in total");
     }
 
     /// @return these files, of which a session's own directory may have at most 16 of at most 64 KiB
@@ -62,12 +72,16 @@ record Job(
             require(
                     !SessionDirectory.RESERVED.contains(file.getKey()),
                     "this file name is reserved for Carrel: " + file.getKey());
-            require(file.getValue().length() <= 64 * 1024, "a session's startup file is larger than 64 KiB: " + file.getKey());
+            require(
+                    file.getValue().length() <= 64 * 1024,
+                    "a session's startup file is larger than 64 KiB: " + file.getKey());
         }
         return Map.copyOf(files);
     }
 
     private static void text(String value) {
-        require(value.indexOf('\0') < 0, "commands, environment variables and startup files must not contain a NUL byte");
+        require(
+                value.indexOf('\0') < 0,
+                "commands, environment variables and startup files must not contain a NUL byte");
     }
 }

@@ -48,7 +48,8 @@ final class Leftovers {
     /// @param left as in `Forks.sweep`
     /// @param as   the words before a command that give it the session's rights; none where it has them
     static void remove(Path tmp, String left, List<String> as) throws IOException {
-        if (!NAMES.matcher(left).matches()) throw new IllegalArgumentException("invalid name pattern for temporary directories: " + left);
+        if (!NAMES.matcher(left).matches())
+            throw new IllegalArgumentException("invalid name pattern for temporary directories: " + left);
         String[] names = left.split("/");
         Path directory = tmp.toRealPath().resolve(names[0]);
         if (!isAnyLeft(directory, names[1])) return;
@@ -66,7 +67,8 @@ final class Leftovers {
                 process.destroyForcibly();
                 throw new IOException("cleaning up " + directory + " timed out after " + PATIENCE);
             }
-            if (process.exitValue() != 0) log.warn("could not clean up temporary files directory={} status={}", directory, process.exitValue());
+            if (process.exitValue() != 0)
+                log.warn("could not clean up temporary files directory={} status={}", directory, process.exitValue());
         } catch (InterruptedException e) {
             process.destroyForcibly();
             Thread.currentThread().interrupt();

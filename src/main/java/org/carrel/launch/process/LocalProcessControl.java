@@ -129,7 +129,8 @@ final class LocalProcessControl implements ProcessControl {
                 throw e;
             }
         } catch (FileAlreadyExistsException e) {
-            throw new LaunchException("session " + job.id() + " was already started: " + e.getFile() + " already exists");
+            throw new LaunchException(
+                    "session " + job.id() + " was already started: " + e.getFile() + " already exists");
         } catch (IOException e) {
             throw new LaunchException("could not start the session's process: " + e.getMessage(), e);
         } finally {

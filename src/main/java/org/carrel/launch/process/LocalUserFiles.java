@@ -140,7 +140,10 @@ final class LocalUserFiles implements UserFiles {
         try {
             return files.run(home, SPARE_HOME_TIMEOUT, () -> home(user));
         } catch (FileTimeoutException hung) {
-            log.warn("starting the session without its home directory directory={} because={}", sessionDirectory.directory(), hung.getMessage());
+            log.warn(
+                    "starting the session without its home directory directory={} because={}",
+                    sessionDirectory.directory(),
+                    hung.getMessage());
             return sessionDirectory.tmp();
         } catch (IOException e) {
             throw new LaunchException("could not create the home directory of " + user + ": " + e.getMessage(), e);

@@ -111,7 +111,9 @@ final class NativeCalls {
             MemorySegment state = arena.allocate(CALL_STATE);
             if ((int) SETPRIORITY.invokeExact(state, PRIO_PGRP, (int) group, nice) != 0) {
                 int errno = (int) ERRNO.get(state, 0L);
-                if (errno != ESRCH) throw new IOException("could not change the priority of process group " + group + ": errno " + errno);
+                if (errno != ESRCH)
+                    throw new IOException(
+                            "could not change the priority of process group " + group + ": errno " + errno);
             }
         } catch (IOException | RuntimeException | Error e) {
             throw e;

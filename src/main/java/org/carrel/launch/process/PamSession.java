@@ -56,7 +56,8 @@ record PamSession(String service, Account account) {
     static Optional<String> obstacle(String service) {
         // without the file PAM would ask the service `other`
         if (Files.notExists(SERVICES.resolve(service)))
-            return Optional.of("sessions.pam-service refers to " + SERVICES.resolve(service) + ", which does not exist; create the file as described in docs/guide/security.md");
+            return Optional.of("sessions.pam-service refers to " + SERVICES.resolve(service)
+                    + ", which does not exist; create the file as described in docs/guide/security.md");
         if (!Files.isExecutable(PYTHON))
             return Optional.of("sessions.pam-service requires " + PYTHON + "; install the python3 package");
         return Optional.empty();
@@ -82,7 +83,9 @@ record PamSession(String service, Account account) {
             String said = StartErrors.of(trial.getErrorStream()).all(PATIENCE);
             return trial.waitFor() == 0
                     ? Optional.empty()
-                    : said.lines().reduce((first, second) -> second).or(() -> Optional.of("the PAM session check failed without an error message"));
+                    : said.lines()
+                            .reduce((first, second) -> second)
+                            .or(() -> Optional.of("the PAM session check failed without an error message"));
         } finally {
             trial.destroyForcibly();
         }
@@ -90,7 +93,9 @@ record PamSession(String service, Account account) {
 
     private static String program() {
         try (InputStream program = PamSession.class.getResourceAsStream("/pam/session.py")) {
-            if (program == null) throw new IllegalStateException("the resource /pam/session.py is missing from this Carrel installation");
+            if (program == null)
+                throw new IllegalStateException(
+                        "the resource /pam/session.py is missing from this Carrel installation");
             return new String(program.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -165,7 +165,9 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
         List<String> argv = new ArrayList<>();
         if (spec.port().isPresent()) {
             if (!(spec.endpoint() instanceof Endpoint.Unix(var socket)))
-                throw new LaunchException("an app that listens on a port must be reached through a Unix socket, not through " + spec.endpoint());
+                throw new LaunchException(
+                        "an app that listens on a port must be reached through a Unix socket, not through "
+                                + spec.endpoint());
             argv.add("perl");
             argv.addAll(PortRelay.script(socket, spec.port().getAsInt()));
         }
@@ -281,7 +283,8 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
     @Override
     public void clean(SessionId id, Handle handle) throws IOException {
         Identity identity = Identity.of(handle);
-        if (!identity.id().equals(id)) throw new IOException("the handle belongs to session " + identity.id() + ", not to session " + id);
+        if (!identity.id().equals(id))
+            throw new IOException("the handle belongs to session " + identity.id() + ", not to session " + id);
         processControl.clean(identity);
     }
 
@@ -294,7 +297,8 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
     public String isolation() {
         return processControl.apart()
                 ? "each user's sessions run under a separate system user ID"
-                : "all sessions run as the same system user, so users who start apps on this node must trust" + " each other; every user of this machine can connect to an app that listens on a {port}";
+                : "all sessions run as the same system user, so users who start apps on this node must trust"
+                        + " each other; every user of this machine can connect to an app that listens on a {port}";
     }
 
     @Override

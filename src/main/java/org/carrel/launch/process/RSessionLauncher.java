@@ -61,13 +61,14 @@ public final class RSessionLauncher implements Launcher {
     @Override
     public Handle launch(LaunchSpec spec) throws LaunchException {
         String name = spec.account()
-                .orElseThrow(() -> new LaunchException("a session in an attached RStudio Server requires a system account"));
+                .orElseThrow(
+                        () -> new LaunchException("a session in an attached RStudio Server requires a system account"));
         Account account = SystemAccounts.named(name)
-                .orElseThrow(() -> new LaunchException(
-                        "the system account " + name + " does not exist on this node; create the account, or correct the app's accounts setting"));
+                .orElseThrow(() -> new LaunchException("the system account " + name
+                        + " does not exist on this node; create the account, or correct the app's accounts setting"));
         if (!account.isPersons())
-            throw new LaunchException(
-                    "the account " + name + " (uid " + account.uid() + ") is reserved for the operating system and cannot be used for sessions");
+            throw new LaunchException("the account " + name + " (uid " + account.uid()
+                    + ") is reserved for the operating system and cannot be used for sessions");
         SessionId holder = holders.putIfAbsent(account.uid(), spec.id());
         if (holder != null && !holder.equals(spec.id()))
             throw new LaunchException("the account " + name + " already has a session on this node");
@@ -83,7 +84,8 @@ public final class RSessionLauncher implements Launcher {
             String id = handle.fields().get("session");
             String uid = handle.fields().get("uid");
             if (!handle.launcher().equals(NAME) || handle.version() != VERSION || id == null || uid == null)
-                throw new IllegalArgumentException("expected a session handle of the " + NAME + " launcher, but got one of " + handle.launcher());
+                throw new IllegalArgumentException(
+                        "expected a session handle of the " + NAME + " launcher, but got one of " + handle.launcher());
             return new Of(new SessionId(id), Integer.parseInt(uid));
         }
     }
@@ -250,7 +252,8 @@ public final class RSessionLauncher implements Launcher {
                 && isRoots(path)
                 && !directories.rservers().contains(path);
         return unknown
-                ? Optional.of("the app's rserver setting is new, and Carrel can set up access to that socket only" + " at startup, while it runs as root; run carrel upgrade, or restart Carrel")
+                ? Optional.of("the app's rserver setting is new, and Carrel can set up access to that socket only"
+                        + " at startup, while it runs as root; run carrel upgrade, or restart Carrel")
                 : Optional.empty();
     }
 

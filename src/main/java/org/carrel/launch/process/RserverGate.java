@@ -117,7 +117,10 @@ final class RserverGate implements Closeable {
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            log.error("could not recreate the relay socket for RStudio Server server={} because={}", server, e.toString());
+            log.error(
+                    "could not recreate the relay socket for RStudio Server server={} because={}",
+                    server,
+                    e.toString());
         }
     }
 
@@ -136,7 +139,10 @@ final class RserverGate implements Closeable {
                 while (true) {
                     SocketChannel asker = from.accept();
                     if (!room.tryAcquire()) {
-                        log.warn("connection to RStudio Server refused because the" + " relay is at its connection limit connections={}", MOST_CONNECTIONS);
+                        log.warn(
+                                "connection to RStudio Server refused because the"
+                                        + " relay is at its connection limit connections={}",
+                                MOST_CONNECTIONS);
                         asker.close();
                         continue;
                     }
@@ -149,7 +155,10 @@ final class RserverGate implements Closeable {
                     });
                 }
             } catch (IOException e) {
-                if (from.isOpen()) log.error("could not accept a connection on the relay socket for RStudio Server because={}", e.toString());
+                if (from.isOpen())
+                    log.error(
+                            "could not accept a connection on the relay socket for RStudio Server because={}",
+                            e.toString());
             }
         });
     }
@@ -179,7 +188,8 @@ final class RserverGate implements Closeable {
         try {
             return Optional.of(open(server));
         } catch (IOException e) {
-            String why = e instanceof NoSuchFileException ? "the socket does not exist" : String.valueOf(e.getMessage());
+            String why =
+                    e instanceof NoSuchFileException ? "the socket does not exist" : String.valueOf(e.getMessage());
             byte[] body = (Launcher.SILENT_SERVER + server + " (" + why + ")\n").getBytes(StandardCharsets.UTF_8);
             ByteBuffer answer = ByteBuffer.allocate(body.length + 256);
             answer.put(
@@ -200,7 +210,8 @@ final class RserverGate implements Closeable {
         try {
             Path held = Path.of("/proc/self/fd/" + pinned);
             if ((int) Files.getAttribute(held, "unix:uid") != 0)
-                throw new IOException("the socket is not owned by root, so it does not belong to the system's RStudio Server");
+                throw new IOException(
+                        "the socket is not owned by root, so it does not belong to the system's RStudio Server");
             return SocketChannel.open(UnixDomainSocketAddress.of(held));
         } finally {
             NativeCalls.unpin(pinned);

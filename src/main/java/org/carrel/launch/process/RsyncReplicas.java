@@ -153,7 +153,11 @@ final class RsyncReplicas implements ReplicaFiles {
         Path returned = directory(user, "returned");
         String missing = receive(user, returned, bytesPerSecond, List.of("--compare-dest=" + home), from, to);
         // whoever misses them finds them in the old home, which is kept
-        if (!missing.isEmpty()) log.warn("could not recover all files from the user's previous home directory user={} missing=\"{}\"", user, missing);
+        if (!missing.isEmpty())
+            log.warn(
+                    "could not recover all files from the user's previous home directory user={} missing=\"{}\"",
+                    user,
+                    missing);
         run(user, "exec find \"$1\" -mindepth 1 -type d -empty -delete", returned);
         if (isEmpty(returned)) {
             Files.delete(returned);

@@ -98,9 +98,13 @@ record SessionAccounts(AccountRule rule, Uids uids, Path homes) {
         if (name.isEmpty()) return Optional.empty();
         Optional<Account> account = SystemAccounts.find(name.get());
         if (account.isEmpty() && rule.names(user))
-            throw new IOException("sessions.accounts assigns the system account " + name.get() + " to " + user + ", but that account does not exist on this node; create the account, or change the setting");
+            throw new IOException("sessions.accounts assigns the system account " + name.get() + " to " + user
+                    + ", but that account does not exist on this node; create the account, or change the setting");
         if (account.isPresent() && !account.get().isPersons())
-            throw new IOException("the account " + name.get() + " has uid " + account.get().uid() + ", which is outside the range for regular users (UID_MIN in /etc/login.defs, at least " + SystemAccounts.LEAST_UID + "); assign a different account to " + user + " in sessions.accounts");
+            throw new IOException("the account " + name.get() + " has uid "
+                    + account.get().uid()
+                    + ", which is outside the range for regular users (UID_MIN in /etc/login.defs, at least "
+                    + SystemAccounts.LEAST_UID + "); assign a different account to " + user + " in sessions.accounts");
         return account;
     }
 }

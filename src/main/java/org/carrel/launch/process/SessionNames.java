@@ -106,7 +106,8 @@ final class SessionNames {
             String file = etc.resolve(PASSWD).toString();
             trial.addAll(List.of("mount", "--bind", file, file));
             possible = Optional.of(run(trial) == 0);
-            if (!possible.get()) log.info("user names will be missing inside sessions because this machine does not allow bind mounts");
+            if (!possible.get())
+                log.info("user names will be missing inside sessions because this machine does not allow bind mounts");
         }
         return possible.get();
     }

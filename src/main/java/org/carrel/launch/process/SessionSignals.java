@@ -63,7 +63,10 @@ record SessionSignals(String boot, Cgroups cgroups) {
             List<ProcStat> members = SessionProcesses.of(leader, boot);
             if (members.isEmpty()) return;
             if (since(allKilled).compareTo(KILL_PATIENCE) > 0) {
-                log.warn("processes are still running after they were killed session={} pids={}", leader.id(), pids(members));
+                log.warn(
+                        "processes are still running after they were killed session={} pids={}",
+                        leader.id(),
+                        pids(members));
                 return;
             }
             boolean shimAlone = members.stream().allMatch(leader::is);

@@ -82,13 +82,17 @@ record Spawn(
     /// without one.
     Identity run(String boot) throws IOException, LaunchException, InterruptedException {
         if (job.ownNetwork() && !apart)
-            throw new LaunchException("a private network for the session requires Carrel to be" + " started as root; make the app listen on {socket} instead");
+            throw new LaunchException("a private network for the session requires Carrel to be"
+                    + " started as root; make the app listen on {socket} instead");
         Attempt attempt = attempt(way.through(), boot);
         if (!way.through().isEmpty() && !attempt.said().contains(Shim.BEGAN)) {
             String why = attempt.said().isEmpty()
                     ? "no response within " + way.patience().toSeconds() + " s"
                     : plain(attempt.said());
-            log.warn("could not apply resource limits, starting the session without them session={} because={}", job.id(), why);
+            log.warn(
+                    "could not apply resource limits, starting the session without them session={} because={}",
+                    job.id(),
+                    why);
             attempt = attempt(List.of(), boot);
         }
         if (attempt.said().endsWith(Shim.READY)) return attempt.identity();
@@ -219,7 +223,8 @@ record Spawn(
                 .reduce((first, second) -> second)
                 .orElse("the process exited without an error message");
         if (last.contains("can't cd to") || last.contains("cd:"))
-            return "the session's user cannot enter the directory " + job.directory() + "; check that the directory exists and is readable";
+            return "the session's user cannot enter the directory " + job.directory()
+                    + "; check that the directory exists and is readable";
         return last.startsWith("PAM refuses") ? plain(last) : "could not start the session's process: " + plain(last);
     }
 

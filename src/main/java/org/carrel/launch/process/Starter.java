@@ -239,7 +239,8 @@ final class Starter implements AutoCloseable {
                 yield new Told.Done();
             }
             case Ask.HungFiles() -> new Told.HungFiles(hands.userFiles().hungFiles());
-            case Ask.Engine() -> throw new IllegalStateException("container engine requests must be handled before this point");
+            case Ask.Engine() ->
+                throw new IllegalStateException("container engine requests must be handled before this point");
         };
     }
 
@@ -295,7 +296,8 @@ final class Starter implements AutoCloseable {
             boolean sticky = (mode & 01000) != 0;
             Require.require(
                     owner == 0 && ((mode & 022) == 0 || sticky),
-                    path + " must be owned by root and writable only by root, because the" + " privileged starter keeps files below this directory");
+                    path + " must be owned by root and writable only by root, because the"
+                            + " privileged starter keeps files below this directory");
             path = path.getParent();
         }
     }

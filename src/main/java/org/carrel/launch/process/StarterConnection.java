@@ -69,7 +69,8 @@ final class StarterConnection implements AutoCloseable {
     }
 
     private static InterruptedIOException interrupted(ClosedByInterruptException cause) {
-        InterruptedIOException interrupted = new InterruptedIOException("interrupted while waiting for a response from the privileged starter");
+        InterruptedIOException interrupted =
+                new InterruptedIOException("interrupted while waiting for a response from the privileged starter");
         interrupted.initCause(cause);
         return interrupted;
     }
@@ -113,7 +114,8 @@ final class StarterConnection implements AutoCloseable {
             throw e;
         } catch (IOException e) {
             throw new IOException(
-                    "the privileged starter is not responding at " + socket + "; restart Carrel as root (running sessions are not affected)",
+                    "the privileged starter is not responding at " + socket
+                            + "; restart Carrel as root (running sessions are not affected)",
                     e);
         }
     }

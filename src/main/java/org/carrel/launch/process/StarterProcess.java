@@ -183,10 +183,12 @@ public final class StarterProcess implements AutoCloseable {
     /// A launcher that works through this starter; waits until the starter is there.
     /// @throws IOException when it doesn't come up, with what to do
     public synchronized ProcessLauncher launcher(Directories directories) throws IOException {
-        Path own = socket.orElseThrow(() -> new IllegalStateException("the privileged starter has not received its settings yet"));
+        Path own = socket.orElseThrow(
+                () -> new IllegalStateException("the privileged starter has not received its settings yet"));
         listening = listening || awaitListening();
         if (!listening)
-            throw new IOException("the privileged starter did not start within " + PATIENCE.toSeconds() + " s; see its output earlier in the log");
+            throw new IOException("the privileged starter did not start within " + PATIENCE.toSeconds()
+                    + " s; see its output earlier in the log");
         return ProcessLauncher.of(directories, new StarterClient(own));
     }
 

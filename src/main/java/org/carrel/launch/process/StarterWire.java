@@ -457,7 +457,8 @@ final class StarterWire {
     private static Map<String, String> map(ByteBuffer in) throws IOException {
         Map<String, String> map = new HashMap<>();
         for (int left = count(in); left > 0; left--)
-            if (map.put(text(in), text(in)) != null) throw new IOException("invalid privileged starter message: duplicate key");
+            if (map.put(text(in), text(in)) != null)
+                throw new IOException("invalid privileged starter message: duplicate key");
         return map;
     }
 
@@ -470,14 +471,16 @@ final class StarterWire {
     /// Each takes four bytes at least, so nobody is promised more than came.
     private static int count(ByteBuffer in) throws IOException {
         int count = in.getInt();
-        if (count < 0 || count > in.remaining() / 4) throw new IOException("invalid privileged starter message: bad list length " + count);
+        if (count < 0 || count > in.remaining() / 4)
+            throw new IOException("invalid privileged starter message: bad list length " + count);
         return count;
     }
 
     /// @throws java.nio.charset.CharacterCodingException when it is no UTF-8
     private static String text(ByteBuffer in) throws IOException {
         int length = in.getInt();
-        if (length < 0 || length > in.remaining()) throw new IOException("invalid privileged starter message: bad string length " + length);
+        if (length < 0 || length > in.remaining())
+            throw new IOException("invalid privileged starter message: bad string length " + length);
         ByteBuffer bytes = in.slice(in.position(), length);
         in.position(in.position() + length);
         return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
@@ -491,7 +494,8 @@ final class StarterWire {
 
     private static <T> T oneOf(ByteBuffer in, T[] all) throws IOException {
         int which = in.get();
-        if (which < 0 || which >= all.length) throw new IOException("invalid privileged starter message: unknown enum value " + which);
+        if (which < 0 || which >= all.length)
+            throw new IOException("invalid privileged starter message: unknown enum value " + which);
         return all[which];
     }
 
@@ -514,7 +518,9 @@ final class StarterWire {
     private static <T> T whole(ByteBuffer bytes, Reading<T> reading) throws IOException {
         try {
             T read = reading.of(bytes);
-            if (bytes.hasRemaining()) throw new IOException("invalid privileged starter message: " + bytes.remaining() + " extra bytes at the end");
+            if (bytes.hasRemaining())
+                throw new IOException(
+                        "invalid privileged starter message: " + bytes.remaining() + " extra bytes at the end");
             return read;
         } catch (BufferUnderflowException early) {
             throw new IOException("invalid privileged starter message: unexpected end of data", early);
@@ -529,7 +535,8 @@ final class StarterWire {
     }
 
     private static int checked(int length, int most) throws IOException {
-        if (length < 0 || length > most) throw new IOException("privileged starter message is larger than " + most + " bytes");
+        if (length < 0 || length > most)
+            throw new IOException("privileged starter message is larger than " + most + " bytes");
         return length;
     }
 
@@ -543,7 +550,8 @@ final class StarterWire {
 
     private static ByteBuffer exactly(SocketChannel channel, int length) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(length);
-        while (bytes.hasRemaining()) if (channel.read(bytes) < 0) throw new EOFException("incomplete privileged starter message");
+        while (bytes.hasRemaining())
+            if (channel.read(bytes) < 0) throw new EOFException("incomplete privileged starter message");
         return bytes.flip();
     }
 }

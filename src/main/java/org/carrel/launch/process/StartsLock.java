@@ -69,7 +69,10 @@ final class StartsLock implements AutoCloseable {
         here.writeLock().lock();
         try (FileLock lock = all()) {
             if (lock == null)
-                log.warn("another privileged starter is still starting sessions" + " after {}; scanning for running sessions anyway", PATIENCE);
+                log.warn(
+                        "another privileged starter is still starting sessions"
+                                + " after {}; scanning for running sessions anyway",
+                        PATIENCE);
             return look.run();
         } finally {
             here.writeLock().unlock();

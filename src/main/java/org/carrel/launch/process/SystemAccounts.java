@@ -81,7 +81,8 @@ final class SystemAccounts {
             int failed = (int) BY_NAME.invokeExact(
                     arena.allocateFrom(name), entry, arena.allocate(BUFFER_BYTES), (long) BUFFER_BYTES, found);
             if (!NOT_FOUND.contains(failed))
-                throw new IOException("could not look up the system account " + name + " (name service error " + failed + "); try again later");
+                throw new IOException("could not look up the system account " + name + " (name service error " + failed
+                        + "); try again later");
             return failed == 0 ? account(entry, found) : Optional.empty();
         } catch (IOException | RuntimeException | Error e) {
             throw e;

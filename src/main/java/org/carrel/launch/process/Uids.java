@@ -70,7 +70,11 @@ final class Uids {
         try {
             uids = read(copy.get());
         } catch (IOException | IllegalArgumentException damaged) {
-            log.warn("could not read the local copy of the uid assignments," + " so uids are unknown until {} is read because={}", file, damaged.toString());
+            log.warn(
+                    "could not read the local copy of the uid assignments,"
+                            + " so uids are unknown until {} is read because={}",
+                    file,
+                    damaged.toString());
         }
     }
 
@@ -96,7 +100,9 @@ final class Uids {
             String[] words = line.split(" ");
             require(words.length == 2, file + " line " + number + ": expected \"user uid\"");
             int uid = Integer.parseInt(words[1]);
-            require(isOurs(uid), file + " line " + number + ": uid " + uid + " is outside the range " + FIRST + " to " + LAST);
+            require(
+                    isOurs(uid),
+                    file + " line " + number + ": uid " + uid + " is outside the range " + FIRST + " to " + LAST);
             require(!found.containsValue(uid), file + " line " + number + ": uid " + uid + " is assigned twice");
             found.put(Owner.parse(words[0]), uid);
         }

@@ -108,8 +108,8 @@ final class UnixSockets {
     }
 
     private static IOException failed(String call, MemorySegment state) {
-        return new IOException(
-                "could not get the list of Unix sockets from the kernel: " + call + " failed with errno " + (int) ERRNO.get(state, 0L));
+        return new IOException("could not get the list of Unix sockets from the kernel: " + call + " failed with errno "
+                + (int) ERRNO.get(state, 0L));
     }
 
     private static void write(ByteBuffer out) {
@@ -127,7 +127,8 @@ final class UnixSockets {
             short type = in.getShort(start + 4);
             if (type == DONE) return false;
             if (type == ERROR)
-                throw new IOException("could not get the list of Unix sockets from the kernel: errno " + -in.getInt(start + HEADER) + "; load the kernel module unix_diag");
+                throw new IOException("could not get the list of Unix sockets from the kernel: errno "
+                        + -in.getInt(start + HEADER) + "; load the kernel module unix_diag");
             if (length < MESSAGE || length > in.remaining() || all.size() >= SOCKETS_MOST)
                 throw new IOException("could not parse the kernel's list of Unix sockets");
             socket(in.slice(start, length).order(in.order()), all);

@@ -21,7 +21,8 @@ final class UserLeftovers {
 
     /// With that user's own rights, so that it can do no harm to anybody else.
     static void remove(int uid) throws IOException {
-        if (!Uids.isOurs(uid)) throw new IOException("uid " + uid + " is not one of the uids that Carrel uses for sessions");
+        if (!Uids.isOurs(uid))
+            throw new IOException("uid " + uid + " is not one of the uids that Carrel uses for sessions");
         List<String> command = new ArrayList<>(Spawn.dropTo(uid));
         command.addAll(List.of("/bin/sh", "-c", REMOVE, "carrel-traces", Integer.toString(uid)));
         ProcessBuilder builder = new ProcessBuilder(command)

@@ -37,7 +37,11 @@ record UserRemoval(boolean apart) {
                 process.destroyForcibly();
                 throw new IOException("deleting the contents of " + directory + " timed out after " + DELETE_PATIENCE);
             }
-            if (process.exitValue() != 0) log.warn("could not delete the contents of a directory directory={} status={}", directory, process.exitValue());
+            if (process.exitValue() != 0)
+                log.warn(
+                        "could not delete the contents of a directory directory={} status={}",
+                        directory,
+                        process.exitValue());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while deleting the contents of " + directory, e);

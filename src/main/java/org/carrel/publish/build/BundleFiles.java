@@ -50,7 +50,9 @@ record BundleFiles(Path top) {
         if (has(name) || isModule) return name;
         if (!name.isEmpty())
             throw new PublishRefusal(
-                    400, "manifest.json specifies " + name + " as the main file, but the bundle does not contain that file; add it and publish again");
+                    400,
+                    "manifest.json specifies " + name
+                            + " as the main file, but the bundle does not contain that file; add it and publish again");
         List<String> there;
         try (Stream<Path> all = Files.list(top)) {
             there = all.map(it -> String.valueOf(it.getFileName()))
@@ -63,6 +65,7 @@ record BundleFiles(Path top) {
                 .flatMap(usual -> there.stream().filter(usual.asMatchPredicate()))
                 .findFirst()
                 .orElseThrow(() -> new PublishRefusal(
-                        400, "the bundle has no main file; add one of these: " + String.join(", ", mode.usualEntries())));
+                        400,
+                        "the bundle has no main file; add one of these: " + String.join(", ", mode.usualEntries())));
     }
 }

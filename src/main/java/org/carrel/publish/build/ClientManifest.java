@@ -34,7 +34,8 @@ record ClientManifest(
         if (mode == PublishedKind.QUARTO_SHINY && engines.equals(List.of("jupyter")))
             throw new PublishRefusal(
                     400,
-                    "Quarto documents that use Shiny for Python are not supported;" + " render the document yourself, and publish the generated app.py");
+                    "Quarto documents that use Shiny for Python are not supported;"
+                            + " render the document yourself, and publish the generated app.py");
         boolean isQuarto = mode.needs(Tool.QUARTO);
         if (isQuarto) tools.put(Tool.QUARTO, VersionWish.ANY);
         if (mode.needs(Tool.R)

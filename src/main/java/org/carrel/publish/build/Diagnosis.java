@@ -108,7 +108,8 @@ final class Diagnosis {
     }
 
     private static String noDistribution(String requirement) {
-        return "no package index that the server can reach has " + shown(requirement) + " for the server's Python version; specify a different version in the requirements file";
+        return "no package index that the server can reach has " + shown(requirement)
+                + " for the server's Python version; specify a different version in the requirements file";
     }
 
     /// Configure scripts look for much that they can do without: the last one counts, and a program only if it is
@@ -119,7 +120,9 @@ final class Diagnosis {
                 Optional<String> debian = debian(name);
                 if (debian.isPresent()) return Optional.of("the server is missing " + name + install(debian.get()));
                 if (name.contains(".") || name.startsWith("-l"))
-                    return Optional.of("the server is missing " + shown(name) + "; an administrator can find the system package to install with: apt-file search " + shown(name.replaceFirst("^-l(.*)", "lib$1.so")));
+                    return Optional.of("the server is missing " + shown(name)
+                            + "; an administrator can find the system package to install with: apt-file search "
+                            + shown(name.replaceFirst("^-l(.*)", "lib$1.so")));
             }
         return Optional.empty();
     }
@@ -142,7 +145,8 @@ final class Diagnosis {
                 .filter(it -> !it.equals("build-essential"))
                 .distinct()
                 .collect(Collectors.joining(" "));
-        return ". The package lists these system requirements: " + shown(named.get()) + (debian.isEmpty() ? "" : install(shown(debian)));
+        return ". The package lists these system requirements: " + shown(named.get())
+                + (debian.isEmpty() ? "" : install(shown(debian)));
     }
 
     /// R says the cause first, and then what follows from it; Python says it last.

@@ -86,7 +86,9 @@ final class JobWatch {
             printed += count;
             if (printed > PRINTED_MOST)
                 throw new PublishRefusal(
-                        400, what + " printed more than " + (PRINTED_MOST >> 20) + " MiB of output; reduce the output and publish again");
+                        400,
+                        what + " printed more than " + (PRINTED_MOST >> 20)
+                                + " MiB of output; reduce the output and publish again");
             for (int i = 0; i < count; i++)
                 if (bytes[i] == '\n' || bytes[i] == '\r') endLine();
                 else if (line.size() < LINE_MOST) line.write(bytes[i]);
@@ -113,6 +115,7 @@ final class JobWatch {
     private PublishRefusal beyond(String bound, String setting) {
         return new PublishRefusal(
                 400,
-                what + " exceeded " + bound + "; ask an administrator to raise publishing." + setting + ". Packages that are already installed are kept");
+                what + " exceeded " + bound + "; ask an administrator to raise publishing." + setting
+                        + ". Packages that are already installed are kept");
     }
 }

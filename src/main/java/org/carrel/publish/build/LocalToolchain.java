@@ -104,14 +104,17 @@ public final class LocalToolchain implements Toolchain {
     private static String using(InstalledTool chosen, String madeWith) {
         boolean isNear = madeWith.isEmpty() || chosen.version().shares(2, new Dotted(madeWith));
         return "Using " + chosen.tool() + " " + chosen.version()
-                + (isNear ? "." : ", the closest installed version to " + madeWith + ", which the app was developed with.");
+                + (isNear
+                        ? "."
+                        : ", the closest installed version to " + madeWith + ", which the app was developed with.");
     }
 
     /// Where there is none, what `command` names is there afterwards.
     @Override
     public Optional<String> obstacle(Release release, List<InstalledPackage> packages) throws InterruptedException {
         Optional<ReleaseRuntime> known = ReleaseRuntime.of(release);
-        if (known.isEmpty()) return Optional.of("this kind of app requires a newer version of Carrel; upgrade this node");
+        if (known.isEmpty())
+            return Optional.of("this kind of app requires a newer version of Carrel; upgrade this node");
         ReleaseRuntime runtime = known.get();
         try {
             String system = MachineSystem.ofThisMachine().name();
@@ -155,7 +158,8 @@ public final class LocalToolchain implements Toolchain {
         if (lacking.isEmpty()) return;
         throw new PublishRefusal(
                 400,
-                tool.tool() + " on this node is missing " + String.join(", ", lacking) + ", which the app was built with; run: apt-get install "
+                tool.tool() + " on this node is missing " + String.join(", ", lacking)
+                        + ", which the app was built with; run: apt-get install "
                         + lacking.stream()
                                 .map(isR ? RLibrary::debian : PythonLibrary::debian)
                                 .collect(Collectors.joining(" ")));

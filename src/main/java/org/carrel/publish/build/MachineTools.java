@@ -68,7 +68,10 @@ final class MachineTools {
                 known.put(edition, found);
                 all.add(found);
             } catch (IOException broken) {
-                log.warn("could not use a program for published apps program={} cause=\"{}\"", program, broken.getMessage());
+                log.warn(
+                        "could not use a program for published apps program={} cause=\"{}\"",
+                        program,
+                        broken.getMessage());
             }
         }
         return all;

@@ -70,7 +70,8 @@ record PythonPackages(PythonLibrary library, Workshop workshop, String builtFor,
                     Stream.concat(names(lines), also.stream()).distinct().toList();
             if (!names.stream().allMatch(library::has)) throw failed.refusal();
             workshop.log()
-                    .say(failed.refusal().sentence() + ".\nAll required packages are already installed on the" + " server. Using the server's versions instead.");
+                    .say(failed.refusal().sentence() + ".\nAll required packages are already installed on the"
+                            + " server. Using the server's versions instead.");
             return names.stream().map(name -> ofMachine(name, "")).toList();
         }
     }

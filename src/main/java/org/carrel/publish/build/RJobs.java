@@ -53,7 +53,10 @@ record RJobs(RLibrary library, Workshop workshop) implements RSupply {
             throws IOException, JobFailure, PublishRefusal, InterruptedException {
         RPackage it = offer.it();
         if (!RRepositories.isAddress(offer.address()))
-            throw new PublishRefusal(400, "the package repository has no valid download URL for " + it + "; contact the repository's maintainer");
+            throw new PublishRefusal(
+                    400,
+                    "the package repository has no valid download URL for " + it
+                            + "; contact the repository's maintainer");
         Digest archive = workshop.run(BuildStep.of("installing " + it, "Rscript", "install.R")
                 .seeing(seen)
                 .with(Map.of(
@@ -64,7 +67,9 @@ record RJobs(RLibrary library, Workshop workshop) implements RSupply {
         try (Stream<Path> made = Files.list(workshop.files().tree(archive))) {
             if (!made.map(top -> String.valueOf(top.getFileName())).toList().equals(List.of(it.name())))
                 throw new PublishRefusal(
-                        400, "installing " + it + " added files to the R library outside the package's own" + " directory; report this to the package's author");
+                        400,
+                        "installing " + it + " added files to the R library outside the package's own"
+                                + " directory; report this to the package's author");
         }
         workshop.files().cache(key, archive);
         return archive;

@@ -124,13 +124,16 @@ record RLock(SortedMap<String, RPackage> packages, RPackage.Repositories usual) 
             throws PublishRefusal {
         if (entries.size() > PACKAGES_MOST)
             throw new PublishRefusal(
-                    413, file + " lists more than " + PACKAGES_MOST + " packages; remove the packages that the app does not need");
+                    413,
+                    file + " lists more than " + PACKAGES_MOST
+                            + " packages; remove the packages that the app does not need");
         SortedMap<String, RPackage> packages = new TreeMap<>();
         for (Entry entry : entries) {
             RPackage one = RPackage.described(entry.fields(), from(entry, named, repositories))
                     .orElseThrow(() -> new PublishRefusal(
                             400,
-                            file + " has an invalid name or version for the package \"" + entry.get("Package") + "\"; regenerate the file"));
+                            file + " has an invalid name or version for the package \"" + entry.get("Package")
+                                    + "\"; regenerate the file"));
             if (!Needs.isPartOfR(one.name())) packages.put(one.name(), one.needing(entry.needs()));
         }
         return new RLock(packages, repositories.of(named.values()));

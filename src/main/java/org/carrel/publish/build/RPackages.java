@@ -69,9 +69,13 @@ final class RPackages {
         if (!underWay.add(name) || underWay.size() > DEPTH_MOST)
             throw new PublishRefusal(
                     400,
-                    "these packages have circular or too deeply nested dependencies: " + String.join(", ", underWay) + "; regenerate the app's package list");
+                    "these packages have circular or too deeply nested dependencies: " + String.join(", ", underWay)
+                            + "; regenerate the app's package list");
         if (provided.size() > 2 * RLock.PACKAGES_MOST)
-            throw new PublishRefusal(413, "the app's packages have too many dependencies;" + " remove the packages that the app does not need");
+            throw new PublishRefusal(
+                    413,
+                    "the app's packages have too many dependencies;"
+                            + " remove the packages that the app does not need");
         RPackage wanted = lock.packages().get(name);
         Provided made = wanted == null ? unnamed(name, least) : named(wanted);
         underWay.remove(name);
@@ -117,7 +121,8 @@ final class RPackages {
                 && current.filter(it -> isNearer(it.it(), own.get(), wanted)).isEmpty())
             return instead(wanted, own.get(), "is not in the repository");
         Offer other = current.orElseThrow(() -> nowhere(wanted.toString(), wanted.name(), repositories));
-        log.say(wanted + " is not in the repository. Using the repository's version " + other.it().version() + " instead.");
+        log.say(wanted + " is not in the repository. Using the repository's version "
+                + other.it().version() + " instead.");
         return cachedOrInstalled(other);
     }
 
@@ -225,13 +230,16 @@ final class RPackages {
                 : String.join(", ", repositories.addresses()).replaceAll("//[^/]*@", "//");
         return new PublishRefusal(
                 400,
-                "the R package " + shown + " is not installed on the server and is not available from " + where + "; install the package from a repository that the server can reach and" + " publish again, or ask an administrator to run: apt-get install " + RLibrary.debian(name));
+                "the R package " + shown + " is not installed on the server and is not available from " + where
+                        + "; install the package from a repository that the server can reach and"
+                        + " publish again, or ask an administrator to run: apt-get install " + RLibrary.debian(name));
     }
 
     private static PublishRefusal unreachable(RPackage wanted) {
         String kind = wanted.from() instanceof RPackage.Elsewhere(var it) && !it.isEmpty() ? it : "unknown";
         return new PublishRefusal(
                 400,
-                "the R package " + wanted + " was installed from a source that the server cannot download from (" + kind + "); install the package from a repository or a public GitHub commit, and publish again");
+                "the R package " + wanted + " was installed from a source that the server cannot download from (" + kind
+                        + "); install the package from a repository or a public GitHub commit, and publish again");
     }
 }

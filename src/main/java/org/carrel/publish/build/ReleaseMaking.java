@@ -51,7 +51,10 @@ record ReleaseMaking(ClientManifest manifest, Map<Tool, InstalledTool> tools, Ma
         if (!manifest.mode().serving().equals(PublishedKind.Serving.SHINY)) return;
         ShinyFiles.Kind found = ShinyFiles.in(files.top()).kind();
         if (found != ShinyFiles.Kind.CODE && found != ShinyFiles.Kind.DOCUMENT)
-            throw new PublishRefusal(400, "the bundle's top-level directory contains neither " + ShinyFiles.WANTED + "; add the app's main file");
+            throw new PublishRefusal(
+                    400,
+                    "the bundle's top-level directory contains neither " + ShinyFiles.WANTED
+                            + "; add the app's main file");
     }
 
     private List<InstalledPackage> packages(InstalledTool tool)
@@ -101,7 +104,8 @@ record ReleaseMaking(ClientManifest manifest, Map<Tool, InstalledTool> tools, Ma
         return rendered.bytes(ENTRY)
                 .map(bytes -> BundleFiles.text(bytes).strip())
                 .filter(rendered::has)
-                .orElseThrow(() -> new PublishRefusal(400, "rendering did not produce a start page; a site needs an index page"));
+                .orElseThrow(() ->
+                        new PublishRefusal(400, "rendering did not produce a start page; a site needs an index page"));
     }
 
     private BundleFiles filesOf(Digest archive) throws IOException {

@@ -50,7 +50,8 @@ final class ToolDirectory {
             SortedMap<String, String> texts = new TreeMap<>();
             for (String name : names)
                 try (InputStream file = ToolDirectory.class.getResourceAsStream("/publish/" + name)) {
-                    if (file == null) throw new IllegalStateException("a resource is missing from this Carrel installation: " + name);
+                    if (file == null)
+                        throw new IllegalStateException("a resource is missing from this Carrel installation: " + name);
                     texts.put(name, new String(file.readAllBytes(), StandardCharsets.UTF_8));
                 } catch (IOException broken) {
                     throw new UncheckedIOException(broken);

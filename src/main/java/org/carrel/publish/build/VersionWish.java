@@ -24,7 +24,9 @@ record VersionWish(String madeWith, String requires) {
         if (clauses.length() > REQUIRES_MOST
                 || !clauses.isEmpty() && !Stream.of(clauses.split(",")).allMatch(CLAUSE.asMatchPredicate()))
             throw new PublishRefusal(
-                    400, "\"requires\" in manifest.json is not a valid version" + " constraint; use a form such as >=4.2 or ~=4.2.0");
+                    400,
+                    "\"requires\" in manifest.json is not a valid version"
+                            + " constraint; use a form such as >=4.2 or ~=4.2.0");
         Matcher version = MADE_WITH.matcher(madeWith);
         return new VersionWish(version.lookingAt() ? version.group() : "", clauses);
     }

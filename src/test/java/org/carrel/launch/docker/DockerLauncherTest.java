@@ -207,7 +207,8 @@ class DockerLauncherTest extends LauncherContract {
                 assertThat(reader.obstacle(app(container))).isEmpty();
 
                 another.close();
-                assertThat(reader.obstacle(app(container)).orElseThrow()).contains("the container engine is unreachable");
+                assertThat(reader.obstacle(app(container)).orElseThrow())
+                        .contains("the container engine is unreachable");
                 assertThat(reader.look(new Handle("docker", 1, Map.of("session", newId().value()))))
                         .as("nobody knows that it has ended")
                         .isEqualTo(new Life.Alive());

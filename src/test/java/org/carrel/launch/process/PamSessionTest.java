@@ -181,7 +181,9 @@ class PamSessionTest {
     void who_is_refused_hears_why() throws Exception {
         service("session required pam_deny.so\n");
         assertThat(ProcessLauncher.account(directories, ADA))
-                .contains("but sessions cannot start: PAM refuses to open a session for " + ACCOUNT + ": ", SERVICE.toString());
+                .contains(
+                        "but sessions cannot start: PAM refuses to open a session for " + ACCOUNT + ": ",
+                        SERVICE.toString());
         assertThatThrownBy(() -> run(LauncherContract.newId(), "sleep 60"))
                 .isInstanceOf(LaunchException.class)
                 .hasMessageStartingWith("PAM refuses to open a session for " + ACCOUNT + ": ");

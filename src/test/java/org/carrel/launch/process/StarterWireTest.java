@@ -181,9 +181,11 @@ class StarterWireTest {
     @Test
     void a_list_is_not_believed_to_be_longer_than_what_came() {
         byte[] found = {3, 0x7f, (byte) 0xff, (byte) 0xff, (byte) 0xff};
-        assertThatThrownBy(() -> StarterWire.told(ByteBuffer.wrap(found))).hasMessageContaining("bad list length 2147483647");
+        assertThatThrownBy(() -> StarterWire.told(ByteBuffer.wrap(found)))
+                .hasMessageContaining("bad list length 2147483647");
         byte[] text = {6, 0x7f, (byte) 0xff, (byte) 0xff, (byte) 0xff};
-        assertThatThrownBy(() -> StarterWire.asked(ByteBuffer.wrap(text))).hasMessageContaining("bad string length 2147483647");
+        assertThatThrownBy(() -> StarterWire.asked(ByteBuffer.wrap(text)))
+                .hasMessageContaining("bad string length 2147483647");
     }
 
     private static List<byte[]> messages() throws IOException {
