@@ -54,12 +54,14 @@ final class Adoption {
             if (known.contains(id)) return;
             orphans.put(id, handle);
             log.warn(
-                    "orphaned workload found and left running session={}" + " handle={} next=\"inspect it, then stop it manually\"",
+                    "orphaned workload found and left running session={}"
+                            + " handle={} next=\"inspect it, then stop it manually\"",
                     id,
                     handle);
         });
         for (SessionId id : contents.unreadable())
-            if (!found.containsKey(id)) log.warn("session record is unreadable and no workload was found for it session={}", id);
+            if (!found.containsKey(id))
+                log.warn("session record is unreadable and no workload was found for it session={}", id);
         for (SessionId id : contents.unwritten()) if (!found.containsKey(id)) forget(id);
         return adopted;
     }
@@ -69,7 +71,10 @@ final class Adoption {
             agentParts.journal().forget(id);
             log.info("removed the record of a session that never started session={}", id);
         } catch (IOException e) {
-            log.warn("could not remove the record of a session that never started session={} cause={}", id, e.toString());
+            log.warn(
+                    "could not remove the record of a session that never started session={} cause={}",
+                    id,
+                    e.toString());
         }
     }
 
@@ -111,7 +116,10 @@ final class Adoption {
                     record.endedAt().get());
         Optional<Handle> handle = record.handle();
         if (handle.isEmpty())
-            return ended(record, new End.Failed("Carrel stopped while the session was starting; start the session again", List.of()));
+            return ended(
+                    record,
+                    new End.Failed(
+                            "Carrel stopped while the session was starting; start the session again", List.of()));
         return switch (agentParts.look(handle.get())) {
             case Life.Alive(), Life.Resting() -> running(record, agentParts.workload(handle.get(), record.endpoint()));
             case Life.Exited exited
@@ -120,7 +128,8 @@ final class Adoption {
             case Life.Vanished vanished ->
                 ended(
                         record,
-                        new End.Lost("the session's process was gone after Carrel restarted; the server may have rebooted"));
+                        new End.Lost(
+                                "the session's process was gone after Carrel restarted; the server may have rebooted"));
         };
     }
 

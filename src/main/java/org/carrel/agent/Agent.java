@@ -434,6 +434,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
 
     private static FileChannel lock(Path stateDirectory) throws IOException {
         return LockFile.take(stateDirectory.resolve("lock"))
-                .orElseThrow(() -> new IOException("another Carrel process is using " + stateDirectory + "; stop that process first, or use a different state directory"));
+                .orElseThrow(() -> new IOException("another Carrel process is using " + stateDirectory
+                        + "; stop that process first, or use a different state directory"));
     }
 }

@@ -18,11 +18,14 @@ final class AttachedSessions {
         boolean sameFiles = kind.map(driver -> driver.keepsFiles(app))
                 .orElseGet(() -> app.where().files().orElse(false));
         if (sameFiles && !key.name().equals(SessionKey.DEFAULT_NAME))
-            return Optional.of(app.title() + " allows only one session per user, because a user's files are shared by all servers: open" + " the app without a session name (if each server has its own files, set files: false)");
+            return Optional.of(app.title()
+                    + " allows only one session per user, because a user's files are shared by all servers: open"
+                    + " the app without a session name (if each server has its own files, set files: false)");
         return here.sessions().values().stream()
                 .filter(session -> isOther(session, key))
                 .findFirst()
-                .map(other -> "you already have a session of " + app.title() + " on " + other.node() + " (named " + other.key().name() + "): this app allows only one session per account");
+                .map(other -> "you already have a session of " + app.title() + " on " + other.node() + " (named "
+                        + other.key().name() + "): this app allows only one session per account");
     }
 
     private static boolean isOther(Session session, SessionKey key) {

@@ -131,7 +131,8 @@ public final class ChildKeeper implements AutoCloseable {
             String said = String.valueOf(untold.getMessage());
             if (!said.equals(trouble))
                 log.warn(
-                        "could not detect computations whose client has" + " disconnected cause=\"{}\" next=\"modprobe unix_diag\"",
+                        "could not detect computations whose client has"
+                                + " disconnected cause=\"{}\" next=\"modprobe unix_diag\"",
                         said);
             trouble = said;
         }
@@ -169,7 +170,8 @@ public final class ChildKeeper implements AutoCloseable {
                 copy.forks().end(copy.handle(), connection);
                 ended.increment();
                 log.info(
-                        "computation stopped app={} session={} pid={}" + " cpu_ms={} client={} why=\"the client disconnected\"",
+                        "computation stopped app={} session={} pid={}"
+                                + " cpu_ms={} client={} why=\"the client disconnected\"",
                         copy.session().app(),
                         copy.session().id(),
                         child.map(Child::pid).map(String::valueOf).orElse(""),
@@ -192,7 +194,10 @@ public final class ChildKeeper implements AutoCloseable {
                 copy.forks().sweep(copy.handle(), copy.directories());
             } catch (IOException failed) {
                 if (Thread.currentThread().isInterrupted()) return; // closing
-                log.warn("could not clean up after child processes session={} cause=\"{}\"", copy.session().id(), failed.getMessage());
+                log.warn(
+                        "could not clean up after child processes session={} cause=\"{}\"",
+                        copy.session().id(),
+                        failed.getMessage());
             }
     }
 

@@ -53,12 +53,15 @@ final class DiskSpace implements Troubles {
     public List<Trouble> present() {
         return obstacle().stream()
                 .map(why -> new Trouble(
-                        "disk", why, "running sessions continue; new sessions can start again as soon as disk space is available"))
+                        "disk",
+                        why,
+                        "running sessions continue; new sessions can start again as soon as disk space is available"))
                 .toList();
     }
 
     private String full(long free) {
-        return "the disk of " + node + " is full: " + (free >> 20) + " MiB is free and at least " + (reserveBytes >> 20) + " MiB is required; free up space in " + directory;
+        return "the disk of " + node + " is full: " + (free >> 20) + " MiB is free and at least " + (reserveBytes >> 20)
+                + " MiB is required; free up space in " + directory;
     }
 
     private void tryWriting() throws IOException {

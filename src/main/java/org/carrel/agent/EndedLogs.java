@@ -90,7 +90,10 @@ public final class EndedLogs implements AutoCloseable {
             AtomicFile.replace(file, (String.join("\n", last) + "\n").getBytes(StandardCharsets.UTF_8));
             if (!plan.ship().isEmpty()) ship(session, last);
         } catch (IOException failed) {
-            log.warn("could not save the log of an ended session session={} cause=\"{}\"", session.id(), failed.toString());
+            log.warn(
+                    "could not save the log of an ended session session={} cause=\"{}\"",
+                    session.id(),
+                    failed.toString());
         }
     }
 

@@ -23,14 +23,18 @@ record HungFiles(AgentParts agentParts) implements Troubles {
             try {
                 paths.addAll(launcher.hungFiles());
             } catch (IOException e) {
-                log.warn("could not check for unresponsive file systems launcher={} cause={}", launcher.name(), e.toString());
+                log.warn(
+                        "could not check for unresponsive file systems launcher={} cause={}",
+                        launcher.name(),
+                        e.toString());
             }
         return paths.stream()
                 .limit(MOST)
                 .map(path -> new Trouble(
                         "files",
                         "the disk or file server for " + path + " is not responding",
-                        "check the disk or file server; apps that need these files can" + " start again when it responds, and other apps are not affected"))
+                        "check the disk or file server; apps that need these files can"
+                                + " start again when it responds, and other apps are not affected"))
                 .toList();
     }
 }

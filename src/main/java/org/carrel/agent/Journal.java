@@ -107,7 +107,10 @@ final class Journal {
         try (DirectoryStream<Path> unfinished = Files.newDirectoryStream(directory, "*" + AtomicFile.UNFINISHED)) {
             for (Path file : unfinished) Files.delete(file);
         } catch (IOException | DirectoryIteratorException e) {
-            log.warn("could not delete incomplete session record session={} cause={}", directory.getFileName(), e.toString());
+            log.warn(
+                    "could not delete incomplete session record session={} cause={}",
+                    directory.getFileName(),
+                    e.toString());
         }
     }
 
@@ -172,7 +175,11 @@ final class Journal {
             if (!record.id().equals(id)) throw new IOException("the record belongs to session " + record.id());
             return Optional.of(record);
         } catch (IOException e) {
-            log.warn("could not read session record session={} file={} cause={}", id, directory.relativize(file), e.toString());
+            log.warn(
+                    "could not read session record session={} file={} cause={}",
+                    id,
+                    directory.relativize(file),
+                    e.toString());
             return Optional.empty();
         }
     }

@@ -33,7 +33,10 @@ record LastUseFile(Duration sinceInput, Duration sinceBusy) {
         } catch (NoSuchFileException first) {
             return JUST_NOW;
         } catch (IOException | NumberFormatException broken) {
-            log.warn("could not read when a session was last used, restarting its idle timer file={} cause={}", directory, broken);
+            log.warn(
+                    "could not read when a session was last used, restarting its idle timer file={} cause={}",
+                    directory,
+                    broken);
         }
         return JUST_NOW;
     }

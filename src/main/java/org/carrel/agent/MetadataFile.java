@@ -81,9 +81,11 @@ final class MetadataFile {
     private static Optional<Metadata> read(Path file) {
         if (!Files.exists(file)) return Optional.empty();
         try {
-            if (Files.size(file) > BYTES_MOST) throw new IOException("the file is larger than " + BYTES_MOST + " bytes");
+            if (Files.size(file) > BYTES_MOST)
+                throw new IOException("the file is larger than " + BYTES_MOST + " bytes");
             String[] lines = Files.readString(file).split("\n", -1);
-            if (lines.length != 3 || !lines[2].isEmpty()) throw new IOException("the file does not have exactly two lines");
+            if (lines.length != 3 || !lines[2].isEmpty())
+                throw new IOException("the file does not have exactly two lines");
             if (!lines[0].equals(HEAD + checksum(lines[1]))) throw new IOException("checksum mismatch");
             byte[] body = lines[1].getBytes(StandardCharsets.UTF_8);
             return Optional.of(new Metadata(Json.readAnswer(body, Entries.class).entries()));
@@ -99,7 +101,8 @@ final class MetadataFile {
             if (!Files.exists(file)) return;
             Files.move(file, aside, java.nio.file.StandardCopyOption.REPLACE_EXISTING);
             log.error(
-                    "node metadata lost, damaged file moved file={} next=\"inspect the file," + " then set the missing entries again: carrel meta NODE key=value\"",
+                    "node metadata lost, damaged file moved file={} next=\"inspect the file,"
+                            + " then set the missing entries again: carrel meta NODE key=value\"",
                     aside);
         } catch (IOException e) {
             log.error("could not move damaged metadata file file={} cause=\"{}\"", file, e.toString());

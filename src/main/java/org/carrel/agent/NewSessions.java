@@ -163,11 +163,17 @@ final class NewSessions {
             case NodeAnswer.Draining() -> new Begun.Draining();
             case NodeAnswer.Impossible(var why) -> new Begun.Impossible(why);
             // a begin of this node has no token, and nobody withdraws it
-            case NodeAnswer.Superseded superseded -> throw new IllegalStateException("unexpected response to a request without a fencing token: " + superseded);
-            case NodeAnswer.Restarted restarted -> throw new IllegalStateException("unexpected response to a request without an epoch: " + restarted);
-            case NodeAnswer.Withdrawn withdrawn -> new Begun.Impossible("this request was canceled; start the session again");
-            case NodeAnswer.Report report -> throw new IllegalStateException("unexpected response to a start request: " + report);
-            case NodeAnswer.Now now -> throw new IllegalStateException("unexpected response to a start request: " + now);
+            case NodeAnswer.Superseded superseded ->
+                throw new IllegalStateException(
+                        "unexpected response to a request without a fencing token: " + superseded);
+            case NodeAnswer.Restarted restarted ->
+                throw new IllegalStateException("unexpected response to a request without an epoch: " + restarted);
+            case NodeAnswer.Withdrawn withdrawn ->
+                new Begun.Impossible("this request was canceled; start the session again");
+            case NodeAnswer.Report report ->
+                throw new IllegalStateException("unexpected response to a start request: " + report);
+            case NodeAnswer.Now now ->
+                throw new IllegalStateException("unexpected response to a start request: " + now);
             case NodeAnswer.Nothing nothing -> throw new IllegalStateException("no response to a start request");
         };
     }

@@ -40,7 +40,8 @@ final class OrphanWorkloads implements Troubles {
                 "a workload of session " + id + " is running but has no session record"
                         + (pid.isPresent() ? ", pid " + pid.getAsLong() : ""),
                 pid.isPresent()
-                        ? "inspect the process (ps -fp " + pid.getAsLong() + "), then stop it manually (kill " + pid.getAsLong() + "); its log is " + agentParts.logPath(handle, id)
+                        ? "inspect the process (ps -fp " + pid.getAsLong() + "), then stop it manually (kill "
+                                + pid.getAsLong() + "); its log is " + agentParts.logPath(handle, id)
                         : "find the workload by its handle " + handle + ", then stop it manually");
     }
 }

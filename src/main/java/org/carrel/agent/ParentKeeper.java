@@ -153,7 +153,8 @@ final class ParentKeeper implements Troubles, AutoCloseable {
                 .ifPresent(why -> all.add(new Trouble(
                         "fork",
                         "sessions of " + app + " start without forking, because " + why,
-                        "open connections in the server function or in onStart, not" + " while the app is loading; or set start: ordinary"))));
+                        "open connections in the server function or in onStart, not"
+                                + " while the app is loading; or set start: ordinary"))));
         return all.stream().limit(Troubles.MOST).toList();
     }
 
@@ -253,10 +254,12 @@ final class ParentKeeper implements Troubles, AutoCloseable {
             case Begun.Granted(var session) -> began(app.id(), last, session);
             case Begun.Existing(var session) -> began(app.id(), last, session);
             case Begun.Full(var shortage, var later) -> failed(app.id(), last, List.of(shortage));
-            case Begun.Limited limited -> throw new IllegalStateException("unexpected quota response from the agent: " + limited);
+            case Begun.Limited limited ->
+                throw new IllegalStateException("unexpected quota response from the agent: " + limited);
             case Begun.Draining() -> {}
             case Begun.Impossible(var cause) -> failed(app.id(), last, List.of(cause));
-            case Begun.Waiting waiting -> throw new IllegalStateException("unexpected waiting response from the agent: " + waiting);
+            case Begun.Waiting waiting ->
+                throw new IllegalStateException("unexpected waiting response from the agent: " + waiting);
         }
     }
 

@@ -45,7 +45,8 @@ final class ReadinessProbe {
         try (SocketChannel channel = connect(endpoint)) {
             ByteBuffer said = ByteBuffer.allocate(bytes);
             while (said.hasRemaining())
-                if (channel.read(said) < 0) throw new IOException("the app closed the connection before sending its greeting");
+                if (channel.read(said) < 0)
+                    throw new IOException("the app closed the connection before sending its greeting");
             return new String(said.array(), StandardCharsets.ISO_8859_1);
         }
     }

@@ -54,8 +54,8 @@ final class RecordFormat {
     static byte[] write(SessionRecord record) throws IOException {
         byte[] body = JSON.writeValueAsBytes(tree(record));
         if (body.length > BYTES_MOST)
-            throw new IOException(
-                    "the record of session " + record.id() + " has " + body.length + " bytes, which exceeds the limit of " + BYTES_MOST);
+            throw new IOException("the record of session " + record.id() + " has " + body.length
+                    + " bytes, which exceeds the limit of " + BYTES_MOST);
         ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + body.length);
         bytes.putInt(MAGIC).putShort(VERSION).putInt(body.length).putInt(0).put(body);
         bytes.putInt(HEAD_BYTES - 4, checksum(bytes.array()));
@@ -64,13 +64,15 @@ final class RecordFormat {
 
     /// @throws IOException with what is wrong with it
     static SessionRecord read(byte[] bytes) throws IOException {
-        if (bytes.length < HEAD_BYTES) throw new IOException("the record is truncated after " + bytes.length + " bytes");
+        if (bytes.length < HEAD_BYTES)
+            throw new IOException("the record is truncated after " + bytes.length + " bytes");
         ByteBuffer head = ByteBuffer.wrap(bytes);
         if (head.getInt() != MAGIC) throw new IOException("the file is not a session record");
         short version = head.getShort();
         int length = head.getInt();
         if (length != bytes.length - HEAD_BYTES)
-            throw new IOException("the record header declares " + length + " bytes, but the body has " + (bytes.length - HEAD_BYTES));
+            throw new IOException(
+                    "the record header declares " + length + " bytes, but the body has " + (bytes.length - HEAD_BYTES));
         if (head.getInt() != checksum(bytes)) throw new IOException("checksum mismatch");
         if (version != VERSION) throw new IOException("unsupported record version " + version);
         try {

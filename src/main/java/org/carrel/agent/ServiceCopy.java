@@ -107,10 +107,12 @@ final class ServiceCopy {
             case Begun.Granted(var session) -> live = Optional.of(session);
             case Begun.Existing(var session) -> live = Optional.of(session);
             case Begun.Full(var shortage, var later) -> failed(shortage);
-            case Begun.Limited limited -> throw new IllegalStateException("unexpected quota response from the agent: " + limited);
+            case Begun.Limited limited ->
+                throw new IllegalStateException("unexpected quota response from the agent: " + limited);
             case Begun.Draining() -> later("the node is being drained", Level.INFO);
             case Begun.Impossible(var cause) -> failed(cause);
-            case Begun.Waiting waiting -> throw new IllegalStateException("unexpected waiting response from the agent: " + waiting);
+            case Begun.Waiting waiting ->
+                throw new IllegalStateException("unexpected waiting response from the agent: " + waiting);
         }
     }
 

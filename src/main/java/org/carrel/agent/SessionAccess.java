@@ -134,7 +134,10 @@ final class SessionAccess implements Admission {
                     driver.greeting().map(greeting -> new Greeted(greeting.bytes(), connectionsMost(session))),
                     proof.map(Proof::fresh));
         } catch (IOException unproved) {
-            log.error("could not sign the user in to the app session={} cause=\"{}\"", session.id(), unproved.getMessage());
+            log.error(
+                    "could not sign the user in to the app session={} cause=\"{}\"",
+                    session.id(),
+                    unproved.getMessage());
             return new Verdict.Unreachable("could not sign you in to the app: " + unproved.getMessage());
         }
     }

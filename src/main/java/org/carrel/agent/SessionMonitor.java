@@ -168,7 +168,8 @@ final class SessionMonitor implements AutoCloseable {
                 authority.tell(
                         new NodeEvent.Gone(session.id(), new End.Exited(status, agentParts.lastLines(session.id()))));
             case Life.Vanished vanished ->
-                authority.tell(new NodeEvent.Gone(session.id(), new End.Lost("the session's process disappeared unexpectedly")));
+                authority.tell(new NodeEvent.Gone(
+                        session.id(), new End.Lost("the session's process disappeared unexpectedly")));
         }
     }
 

@@ -64,8 +64,7 @@ final class SessionSharing {
             case SharingChange.Offer offer ->
                 rules.links()
                         ? unfit(session, offer.role())
-                        : Optional.of(
-                                "sessions of this app cannot be shared, because its settings have share: false");
+                        : Optional.of("sessions of this app cannot be shared, because its settings have share: false");
             case SharingChange.Ask(var role, var _) -> unfit(session, role);
             case SharingChange.Join _,
                     SharingChange.Answer _,
@@ -81,7 +80,8 @@ final class SessionSharing {
         Optional<SessionRecord> record =
                 Optional.ofNullable(agentParts.runtimes().get(session.id())).map(SessionRuntime::record);
         KindDriver driver = agentParts.kinds().get(session.kind());
-        if (record.isEmpty() || driver == null) return Optional.of("this session is not running; start the session again");
+        if (record.isEmpty() || driver == null)
+            return Optional.of("this session is not running; start the session again");
         if (record.get()
                 .handle()
                 .filter(it -> it.launcher().equals(Seats.LAUNCHER))
@@ -91,7 +91,8 @@ final class SessionSharing {
         try {
             return driver.showsPages(record.get().served())
                     ? Optional.empty()
-                    : Optional.of("this app does not support view-only sharing; give full" + " access instead, or do not share the session");
+                    : Optional.of("this app does not support view-only sharing; give full"
+                            + " access instead, or do not share the session");
         } catch (IOException silent) {
             log.info(
                     "could not check whether the app supports view-only sharing session={} cause=\"{}\"",
@@ -110,7 +111,8 @@ final class SessionSharing {
         } catch (IOException full) {
             agentParts.disk().failed(full);
             log.warn(
-                    "could not save the session's sharing settings, they" + " will be lost on restart session={} cause={}",
+                    "could not save the session's sharing settings, they"
+                            + " will be lost on restart session={} cause={}",
                     id,
                     full.toString());
         } finally {

@@ -111,8 +111,8 @@ final class SessionStart {
         try {
             agentParts.failpoint().at("before intent");
             KindDriver driver = Optional.ofNullable(agentParts.kinds().get(session.kind()))
-                    .orElseThrow(() -> new LaunchException(
-                            "apps of kind " + session.kind() + " cannot run on " + session.node()));
+                    .orElseThrow(() ->
+                            new LaunchException("apps of kind " + session.kind() + " cannot run on " + session.node()));
             Launcher launcher = agentParts.launcher(app);
             if (!isFetched(id, app, launcher)) return;
             if (driver.keepsFiles(app)) {
@@ -164,7 +164,8 @@ final class SessionStart {
         } catch (IOException e) {
             agentParts.disk().failed(e);
             notLaunched(
-                    session, agentParts.disk().obstacle().orElse("could not write the session record: " + e.getMessage()));
+                    session,
+                    agentParts.disk().obstacle().orElse("could not write the session record: " + e.getMessage()));
         } catch (IllegalArgumentException e) {
             // the kind's word for "this app can't be planned": a directory without an app in it, for example
             notLaunched(session, "could not launch the app " + session.app() + ": " + e.getMessage());
@@ -318,7 +319,8 @@ final class SessionStart {
             if (attempt instanceof Attempt.Wrong(var why)) last = why;
             // what an attempt cut short by the deadline would have shown, nobody knows: the one before it counts
             if (!agentParts.time().instant().isBefore(deadline)) {
-                String cause = "the app was not ready within " + record.startTimeout().toSeconds() + " s: " + last;
+                String cause =
+                        "the app was not ready within " + record.startTimeout().toSeconds() + " s: " + last;
                 agentParts
                         .reports()
                         .tell(new NodeEvent.NeverAnswered(id, new End.Failed(cause, agentParts.lastLines(id))));
@@ -371,7 +373,8 @@ final class SessionStart {
                 case STRANGER -> new Attempt.Wrong("port " + port.port() + " is in use by another process");
             };
         } catch (IOException e) {
-            return new Attempt.Wrong("could not determine which process is using port " + port.port() + ": " + e.getMessage());
+            return new Attempt.Wrong(
+                    "could not determine which process is using port " + port.port() + ": " + e.getMessage());
         }
     }
 
@@ -384,10 +387,12 @@ final class SessionStart {
                     return asked.get(LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
                 } catch (TimeoutException e) {
                     boolean alive = goesOn(agentParts.look(workload.handle()));
-                    if (!alive || !isStarting(record.id())) return new Attempt.Wrong("the app stopped during the readiness check");
+                    if (!alive || !isStarting(record.id()))
+                        return new Attempt.Wrong("the app stopped during the readiness check");
                     if (System.nanoTime() <= patience) continue;
                     if (most.compareTo(TELLING) < 0) return new Attempt.CutShort();
-                    return new Attempt.Wrong("the app accepted a connection but did not respond within " + most.toSeconds() + " s");
+                    return new Attempt.Wrong(
+                            "the app accepted a connection but did not respond within " + most.toSeconds() + " s");
                 }
             }
         } catch (ExecutionException e) {

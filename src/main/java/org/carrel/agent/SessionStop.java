@@ -191,7 +191,11 @@ final class SessionStop {
             } catch (IOException e) {
                 boolean last = failures == FORGET_MOST;
                 if (last || failures == 1)
-                    log.warn("could not delete the files of an ended session session={} again={} cause={}", id, !last, e.toString());
+                    log.warn(
+                            "could not delete the files of an ended session session={} again={} cause={}",
+                            id,
+                            !last,
+                            e.toString());
                 if (last) return;
             }
             Thread.sleep(RestartBackoff.pause(failures));

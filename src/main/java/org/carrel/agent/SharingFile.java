@@ -23,12 +23,16 @@ final class SharingFile {
     static Sharing read(Path directory) {
         Path file = directory.resolve(NAME);
         try {
-            if (Files.size(file) > BYTES_MOST) throw new IOException("the file is larger than " + BYTES_MOST + " bytes");
+            if (Files.size(file) > BYTES_MOST)
+                throw new IOException("the file is larger than " + BYTES_MOST + " bytes");
             return Json.readAnswer(Files.readAllBytes(file), SharingWords.class).sharing();
         } catch (NoSuchFileException alone) {
             return Sharing.NONE;
         } catch (IOException | RuntimeException damaged) {
-            log.warn("could not read a session's sharing file, only the owner has access now file={} cause={}", file, damaged.toString());
+            log.warn(
+                    "could not read a session's sharing file, only the owner has access now file={} cause={}",
+                    file,
+                    damaged.toString());
             return Sharing.NONE;
         }
     }

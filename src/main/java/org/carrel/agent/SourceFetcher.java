@@ -159,7 +159,8 @@ final class SourceFetcher {
         long began = System.nanoTime();
         while (errand.life() instanceof Life.Alive) {
             if (System.nanoTime() - began > MOST.toNanos())
-                return Optional.of("the download timed out after " + MOST.toMinutes() + " min; last output: " + said(errand));
+                return Optional.of(
+                        "the download timed out after " + MOST.toMinutes() + " min; last output: " + said(errand));
             told.accept("downloading the app's files: " + said(errand));
             Thread.sleep(LOOK_EVERY);
         }

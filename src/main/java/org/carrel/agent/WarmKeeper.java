@@ -130,7 +130,8 @@ final class WarmKeeper implements Troubles, AutoCloseable {
                 all.add(new Trouble(
                         "warm",
                         "could not keep warm sessions of " + app + ": " + setback.why(),
-                        "start a session of the app and check its log; make" + " sure the app does not write to its own directory"));
+                        "start a session of the app and check its log; make"
+                                + " sure the app does not write to its own directory"));
         });
         return all.stream().limit(Troubles.MOST).toList();
     }
@@ -277,8 +278,10 @@ final class WarmKeeper implements Troubles, AutoCloseable {
             }
             case Begun.Full _, Begun.Draining _ -> later(app.id(), FULL, 0, "");
             case Begun.Impossible(var why) -> failed(app.id(), why);
-            case Begun.Limited limited -> throw new IllegalStateException("unexpected quota response from the agent: " + limited);
-            case Begun.Waiting waiting -> throw new IllegalStateException("unexpected waiting response from the agent: " + waiting);
+            case Begun.Limited limited ->
+                throw new IllegalStateException("unexpected quota response from the agent: " + limited);
+            case Begun.Waiting waiting ->
+                throw new IllegalStateException("unexpected waiting response from the agent: " + waiting);
         }
         return false;
     }

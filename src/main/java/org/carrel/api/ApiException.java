@@ -15,7 +15,8 @@ public final class ApiException extends IOException {
     /// @param elsewhere where the server leads on to
     ApiException(int status, Optional<Problem> problem, Optional<String> elsewhere) {
         super(problem.map(it -> Optional.ofNullable(it.detail()).orElse(it.title()))
-                .or(() -> elsewhere.flatMap(ApiException::origin).map(to -> "the server redirected the request to " + to))
+                .or(() ->
+                        elsewhere.flatMap(ApiException::origin).map(to -> "the server redirected the request to " + to))
                 .orElse("the server returned HTTP status " + status + " with an unrecognized response"));
         this.status = status;
         this.problem = problem;

@@ -36,7 +36,8 @@ final class ChunkedBody extends InputStream {
 
     private void nextChunk() throws IOException {
         if (done) return;
-        if (begun && !HttpExchange.line(in, maxLine).isEmpty()) throw new IOException("the response contains a malformed chunk");
+        if (begun && !HttpExchange.line(in, maxLine).isEmpty())
+            throw new IOException("the response contains a malformed chunk");
         begun = true;
         String line = HttpExchange.line(in, maxLine);
         int semicolon = line.indexOf(';');

@@ -56,7 +56,8 @@ final class ChunkedOutput extends OutputStream {
             out.write(new byte[] {'\r', '\n'});
             out.flush();
         } catch (IOException failed) {
-            if (stalled) throw new SocketTimeoutException("the upload timed out because the server stopped accepting data");
+            if (stalled)
+                throw new SocketTimeoutException("the upload timed out because the server stopped accepting data");
             broken = true;
             throw failed;
         } finally {

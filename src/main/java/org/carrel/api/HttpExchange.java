@@ -221,7 +221,8 @@ public final class HttpExchange implements Closeable {
             status = Integer.parseInt(parts[1]);
             for (String line = line(); !line.isEmpty(); line = line()) {
                 int colon = line.indexOf(':');
-                if (colon <= 0 || headers.size() >= MAX_HEADERS) throw new IOException("the server's response is malformed");
+                if (colon <= 0 || headers.size() >= MAX_HEADERS)
+                    throw new IOException("the server's response is malformed");
                 headers.put(
                         line.substring(0, colon).toLowerCase(Locale.ROOT),
                         line.substring(colon + 1).trim());

@@ -67,7 +67,8 @@ public final class Json {
     /// Reads a request body.
     /// @throws BadJson with a sentence for the sender, which names the field
     public static <T> T read(byte[] body, Class<T> type) throws BadJson {
-        if (body.length > MAX_REQUEST_BYTES) throw new BadJson("the request body is larger than " + MAX_REQUEST_BYTES + " bytes");
+        if (body.length > MAX_REQUEST_BYTES)
+            throw new BadJson("the request body is larger than " + MAX_REQUEST_BYTES + " bytes");
         try {
             T value = STRICT.readValue(body, type);
             if (value == null) throw new BadJson("the request body must be a JSON object, not null");

@@ -76,8 +76,8 @@ public sealed interface ServerAddress {
                 || uri.getRawUserInfo() != null
                 || uri.getRawQuery() != null
                 || path != null && !path.isEmpty() && !path.equals("/"))
-            throw new IllegalArgumentException(
-                    "the server address must be a URL such as" + " http://localhost:8080 or https://r.lab.example, not \"" + url + "\"");
+            throw new IllegalArgumentException("the server address must be a URL such as"
+                    + " http://localhost:8080 or https://r.lab.example, not \"" + url + "\"");
         int port = uri.getPort() < 0 ? (tls ? 443 : 80) : uri.getPort();
         return new Web(tls, uri.getHost(), port);
     }

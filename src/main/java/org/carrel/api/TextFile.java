@@ -76,7 +76,8 @@ public final class TextFile {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(most + 1);
             if (bytes.length > most) throw new UnfitException(file, 0, "is larger than " + size(most));
-            if (isWide(bytes)) throw new UnfitException(file, 0, "is encoded as UTF-16 (\"Unicode\"); save the file as UTF-8");
+            if (isWide(bytes))
+                throw new UnfitException(file, 0, "is encoded as UTF-16 (\"Unicode\"); save the file as UTF-8");
             return bytes;
         }
     }

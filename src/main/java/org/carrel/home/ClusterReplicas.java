@@ -46,7 +46,8 @@ public record ClusterReplicas(Views views, Nodes nodes) implements Replicas {
     public Answer<Kept> restore(Owner user) throws InterruptedException {
         List<Kept> some = all(PATIENCE_TO_RESTORE).kept().getOrDefault(user, List.of());
         if (some.isEmpty())
-            return new Answer.Refused<>("no reachable server has a replica of the home directory of " + user + "; to create an empty home, run carrel home move " + user + " NODE --without-files");
+            return new Answer.Refused<>("no reachable server has a replica of the home directory of " + user
+                    + "; to create an empty home, run carrel home move " + user + " NODE --without-files");
         Kept newest = some.getFirst();
         try {
             return switch (nodes.at(newest.node()).replicas().restore(user)) {
@@ -55,7 +56,8 @@ public record ClusterReplicas(Views views, Nodes nodes) implements Replicas {
                 case Answer.Refused<ReplicaDesk.Replica>(var why) -> new Answer.Refused<>(why);
             };
         } catch (IOException failed) {
-            return new Answer.Refused<>("the replica on " + newest.node() + " is currently unavailable: " + failed.getMessage());
+            return new Answer.Refused<>(
+                    "the replica on " + newest.node() + " is currently unavailable: " + failed.getMessage());
         }
     }
 }

@@ -41,7 +41,8 @@ final class HomeLocationsFile {
         Optional<NodeName> node = Optional.empty();
         try {
             if (Files.size(file) > BYTES_MOST)
-                throw new IOException(file + " exceeds the size limit; restore the file from a backup, or move it out of the way");
+                throw new IOException(
+                        file + " exceeds the size limit; restore the file from a backup, or move it out of the way");
         } catch (NoSuchFileException first) {
             return new Content(node, HomeLocations.EMPTY);
         }

@@ -88,11 +88,12 @@ public final class LocalHomes implements Homes {
         Owner user = key.owner();
         NodeName to = leaving.get(user);
         if (to != null)
-            return Optional.of(
-                    "the home directory of " + user + " is being moved to " + to + "; start the session again when the move has finished");
+            return Optional.of("the home directory of " + user + " is being moved to " + to
+                    + "; start the session again when the move has finished");
         return book.of(user)
                 .filter(home -> !home.equals(me))
-                .map(home -> "the home directory of " + user + " is on " + home + "; start the session again to run it on that server");
+                .map(home -> "the home directory of " + user + " is on " + home
+                        + "; start the session again to run it on that server");
     }
 
     @Override
@@ -184,7 +185,8 @@ public final class LocalHomes implements Homes {
         try {
             file.write(me, next);
         } catch (IOException full) {
-            log.error("could not save home locations, recent changes will be lost on restart cause={}", full.toString());
+            log.error(
+                    "could not save home locations, recent changes will be lost on restart cause={}", full.toString());
         }
         return true;
     }

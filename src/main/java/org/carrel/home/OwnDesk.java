@@ -68,8 +68,8 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
             return new Answer.Refused<>("the home directory of " + user + " is already on " + homes.me());
         List<String> inUse = withFilesOf(user);
         if (!inUse.isEmpty())
-            return new Answer.Refused<>(
-                    "the home directory of " + user + " is in use by these sessions: " + String.join(", ", inUse) + "; stop them first");
+            return new Answer.Refused<>("the home directory of " + user + " is in use by these sessions: "
+                    + String.join(", ", inUse) + "; stop them first");
         Move begun;
         synchronized (moves) {
             if (moves.values().stream()
@@ -107,7 +107,11 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
             over(move, Move.State.DONE, bytes.get(), "");
         } catch (IOException | RuntimeException failed) {
             log.warn(
-                    "could not move home user={} to={} bytes={} cause={}", move.user(), move.to(), bytes, failed.toString());
+                    "could not move home user={} to={} bytes={} cause={}",
+                    move.user(),
+                    move.to(),
+                    bytes,
+                    failed.toString());
             over(move, Move.State.FAILED, bytes.get(), String.valueOf(failed.getMessage()));
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
@@ -136,7 +140,11 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
         try {
             old.arrived(user, entry);
         } catch (IOException silent) {
-            log.warn("could not notify the previous node of a home move, so" + " its old files were not set aside user={} cause={}", user, silent.toString());
+            log.warn(
+                    "could not notify the previous node of a home move, so"
+                            + " its old files were not set aside user={} cause={}",
+                    user,
+                    silent.toString());
         }
     }
 
@@ -170,13 +178,15 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
     @Override
     public Answer<String> open(Owner user, NodeName to) throws InterruptedException {
         if (homes.book().of(user).filter(homes.me()::equals).isEmpty())
-            return new Answer.Refused<>("the home directory of " + user + " is not on " + homes.me() + "; run carrel home to see where it is");
-        if (!homes.close(user, to)) return new Answer.Refused<>("the home directory of " + user + " is already being moved");
+            return new Answer.Refused<>("the home directory of " + user + " is not on " + homes.me()
+                    + "; run carrel home to see where it is");
+        if (!homes.close(user, to))
+            return new Answer.Refused<>("the home directory of " + user + " is already being moved");
         List<String> inUse = withFilesOf(user);
         if (!inUse.isEmpty()) {
             homes.reopen(user);
-            return new Answer.Refused<>(
-                    "the home directory of " + user + " is in use by these sessions: " + String.join(", ", inUse) + "; stop them first");
+            return new Answer.Refused<>("the home directory of " + user + " is in use by these sessions: "
+                    + String.join(", ", inUse) + "; stop them first");
         }
         String name = UUID.randomUUID().toString();
         homeArchives.put(name, HomeArchive.pack(user, to, files));
@@ -187,7 +197,8 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
     @Override
     public Piece piece(String parcel, long number) throws IOException, InterruptedException {
         HomeArchive known = homeArchives.get(parcel);
-        if (known == null) throw new IOException("the home archive no longer exists on this node; start the move again");
+        if (known == null)
+            throw new IOException("the home archive no longer exists on this node; start the move again");
         return known.piece(number);
     }
 
@@ -201,7 +212,10 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
     private void giveUpAbandoned() {
         homeArchives.forEach((name, parcel) -> {
             if (parcel.silence().compareTo(ABANDONED) < 0) return;
-            log.warn("home move canceled because the receiving node stopped reading user={} to={}", parcel.user(), parcel.to());
+            log.warn(
+                    "home move canceled because the receiving node stopped reading user={} to={}",
+                    parcel.user(),
+                    parcel.to());
             end(parcel.user());
         });
     }

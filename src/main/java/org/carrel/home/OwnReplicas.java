@@ -116,13 +116,17 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
                 ? list.restored().stream()
                         .anyMatch(one -> one.user().equals(user) && sender.equals(Optional.of(one.home())))
                 : sender.isPresent() && sender.equals(home);
-        if (!isTheirs) return Optional.of("according to the receiving node, the home directory of " + user + " is not on the sending node");
+        if (!isTheirs)
+            return Optional.of(
+                    "according to the receiving node, the home directory of " + user + " is not on the sending node");
         if (transfers.values().stream().anyMatch(one -> one.user().equals(user)))
             return Optional.of("the home directory of " + user + " is already being copied");
-        if (transfers.size() >= TRANSFERS_MOST) return Optional.of("too many homes are already being copied to the node");
+        if (transfers.size() >= TRANSFERS_MOST)
+            return Optional.of("too many homes are already being copied to the node");
         return obstacle()
-                .or(() ->
-                        list.hasRoomFor(user) ? Optional.empty() : Optional.of("the node already stores the maximum number of replicas"));
+                .or(() -> list.hasRoomFor(user)
+                        ? Optional.empty()
+                        : Optional.of("the node already stores the maximum number of replicas"));
     }
 
     private Optional<NodeName> name(NodeId node) {
@@ -192,7 +196,8 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
     @Override
     public Answer<Replica> restore(Owner user) throws IOException, InterruptedException {
         // a second click would set aside what the first one has restored
-        if (!restoring.add(user)) return new Answer.Refused<>("the home directory is being restored from its replica; try again in a minute");
+        if (!restoring.add(user))
+            return new Answer.Refused<>("the home directory is being restored from its replica; try again in a minute");
         try {
             return restoreOnce(user);
         } finally {
@@ -210,7 +215,8 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
         if (home.map(views.current().others()::get)
                 .filter(other -> other.state() != OtherNode.State.UNREACHABLE)
                 .isPresent())
-            return new Answer.Refused<>("the home directory of " + user + " is on " + home.get() + ", which is reachable; to move the home, use carrel home move");
+            return new Answer.Refused<>("the home directory of " + user + " is on " + home.get()
+                    + ", which is reachable; to move the home, use carrel home move");
         // one that was under way when the machine died would be waited for
         for (IncomingReplica one : transfers.values())
             if (one.user().equals(user) && !one.end(END_PATIENCE))

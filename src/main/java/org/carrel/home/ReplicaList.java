@@ -51,7 +51,10 @@ final class ReplicaList {
         try {
             Files.readAllLines(file).forEach(this::read);
         } catch (IOException unreadable) {
-            log.error("could not read the list of home replicas, they will be created again file={} cause={}", file, unreadable.toString());
+            log.error(
+                    "could not read the list of home replicas, they will be created again file={} cause={}",
+                    file,
+                    unreadable.toString());
         }
     }
 
@@ -125,7 +128,8 @@ final class ReplicaList {
             write();
         } catch (IOException full) {
             log.error(
-                    "could not record that a home was restored, the" + " record will be lost on restart user={} cause={}",
+                    "could not record that a home was restored, the"
+                            + " record will be lost on restart user={} cause={}",
                     replica.user(),
                     full.toString());
         }

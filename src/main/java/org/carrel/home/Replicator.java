@@ -246,7 +246,8 @@ public final class Replicator implements Troubles, AutoCloseable {
     public List<Trouble> present() {
         Optional<String> obstacle = files.obstacle();
         if (obstacle.isPresent() && !views.current().others().isEmpty())
-            return List.of(new Trouble("files", "home directories are not being replicated to a second node", obstacle.get()));
+            return List.of(
+                    new Trouble("files", "home directories are not being replicated to a second node", obstacle.get()));
         HomeLocations book = homes.book();
         Map<String, List<Owner>> byWhy = failures.entrySet().stream()
                 .filter(one -> book.of(one.getKey()).equals(Optional.of(homes.me())))

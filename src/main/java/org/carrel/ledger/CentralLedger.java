@@ -123,7 +123,8 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
                     "ledger database is unavailable, keeping rows on this node database={} cause=\"{}\"",
                     central.name(),
                     why);
-        trouble = Optional.of("could not write to the ledger database " + central.name() + ": " + why + "; " + behind + " rows are waiting on this node");
+        trouble = Optional.of("could not write to the ledger database " + central.name() + ": " + why + "; " + behind
+                + " rows are waiting on this node");
         return false;
     }
 

@@ -13,7 +13,9 @@ public record Mail(MailAddress to, String subject, String text) {
     private static final int TEXT_MOST = 100_000;
 
     public Mail {
-        require(text.length() <= TEXT_MOST, "an email can have at most " + TEXT_MOST + " characters, not " + text.length());
+        require(
+                text.length() <= TEXT_MOST,
+                "an email can have at most " + TEXT_MOST + " characters, not " + text.length());
         String line = subject.replaceAll("\\p{Cc}+", " ").strip();
         subject = line.length() > SUBJECT_MOST ? line.substring(0, SUBJECT_MOST) + "…" : line;
         text = text.replaceAll("[\\p{Cc}&&[^\n\t]]", " ");

@@ -82,7 +82,8 @@ public final class NoticeBoard implements Notices, SharedNotice {
     @Override
     public void announce(Optional<Notice> notice) throws IOException {
         if (!isHeard.getAsBoolean())
-            throw new IllegalStateException("this node does not serve users; post the announcement on a node that does");
+            throw new IllegalStateException(
+                    "this node does not serve users; post the announcement on a node that does");
         if (notice.flatMap(Notice::until)
                 .filter(end -> !end.isAfter(time.instant()))
                 .isPresent()) throw new IllegalArgumentException("until: must be in the future; choose a later time");

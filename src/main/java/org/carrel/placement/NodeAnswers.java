@@ -40,7 +40,8 @@ public final class NodeAnswers {
 
     /// @throws IOException when it could not decide in time: to be asked again
     public PlacementReply answer(PlacementCall call) throws IOException, InterruptedException {
-        return decided(call).orElseThrow(() -> new IOException("this node is too busy to handle the request; try again"));
+        return decided(call)
+                .orElseThrow(() -> new IOException("this node is too busy to handle the request; try again"));
     }
 
     private Optional<PlacementReply> decided(PlacementCall call) throws InterruptedException {

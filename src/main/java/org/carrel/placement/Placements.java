@@ -157,7 +157,8 @@ public final class Placements implements Starts, AutoCloseable {
     @Override
     public Begun start(SessionRequest start) throws InterruptedException {
         if (!isGateway.getAsBoolean())
-            return new Begun.Impossible("this node only runs sessions (role agent); send" + " the request to a node with the gateway role");
+            return new Begun.Impossible(
+                    "this node only runs sessions (role agent); send" + " the request to a node with the gateway role");
         Optional<AppCatalog.Entry> entry = catalogue.find(start.key().app());
         if (entry.isEmpty())
             return new Begun.Impossible("app " + start.key().app() + " was not found; check the list of apps");
@@ -166,7 +167,9 @@ public final class Placements implements Starts, AutoCloseable {
         App app = entry.get().app().chosen(start.selection());
         Optional<NodeName> sits = Beside.of(start.key(), app, views.current());
         if (sits.isPresent() && start.on().filter(on -> !on.equals(sits.get())).isPresent())
-            return new Begun.Impossible("you are signed in to RStudio directly on " + sits.get() + ", and a second R process would write to the same files: open" + " the app on that server, or quit that session first");
+            return new Begun.Impossible("you are signed in to RStudio directly on " + sits.get()
+                    + ", and a second R process would write to the same files: open"
+                    + " the app on that server, or quit that session first");
         Ticket ticket = new Ticket(start.key(), start.ticket());
         PlacementRequest wanted = wanted(start.key(), app, start.on().or(() -> sits));
         Placement fresh = new Placement(wanted, start.ticket().value(), asker(), context);

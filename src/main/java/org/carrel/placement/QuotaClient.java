@@ -125,7 +125,10 @@ final class QuotaClient {
             if (reply instanceof PlacementReply.OfQuota(var answer)) return objection(start, answer);
             throw new IOException("unexpected response to a quota request: " + reply);
         } catch (IOException silent) {
-            log.warn("could not check session limits quota_server={} cause=\"{}\"", quotaServer.get(), silent.getMessage());
+            log.warn(
+                    "could not check session limits quota_server={} cause=\"{}\"",
+                    quotaServer.get(),
+                    silent.getMessage());
             return unanswered(
                     start, quotaServer.get() + ", the server that enforces session limits, is not responding");
         }
@@ -140,7 +143,8 @@ final class QuotaClient {
                 if (waits) yield Optional.of(new Begun.Waiting(new PlacementStage.AtLimit(limit, before + 1), AGAIN));
                 if (limit.counted().isOneUsers())
                     yield Optional.of(new Begun.Limited(new QuotaExceeded.Sessions(limit, used)));
-                yield Optional.of(new Begun.Full(limit.taken() + (limit.most() == 1 ? " is" : " are") + " in use; try again later", RETRY));
+                yield Optional.of(new Begun.Full(
+                        limit.taken() + (limit.most() == 1 ? " is" : " are") + " in use; try again later", RETRY));
             }
             case QuotaAnswer.Crowded() ->
                 Optional.of(new Begun.Full("too many sessions are starting at once; try again in a moment", RETRY));

@@ -71,11 +71,14 @@ final class ServiceLaunch {
             else
                 say(
                         What.SHORT,
-                        "replicas of " + app + ": " + now + " of " + wanted + whyShort(serviceScaling, running) + unsure);
+                        "replicas of " + app + ": " + now + " of " + wanted + whyShort(serviceScaling, running)
+                                + unsure);
             log.info("service launched app={} wanted={} copies={} begun={} ended={}", app, wanted, now, begun, ended);
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
-            say(What.SHORT, "interrupted because this node is shutting down; launch the service again from another node");
+            say(
+                    What.SHORT,
+                    "interrupted because this node is shutting down; launch the service again from another node");
         } catch (RuntimeException broken) {
             log.error("service launch failed unexpectedly app={}", app, broken);
             say(What.SHORT, "an internal error occurred; check this node's log");
@@ -131,7 +134,10 @@ final class ServiceLaunch {
         if (failure.isEmpty()) return true;
         // the next one takes its place, so that it isn't tried here behind everybody's back
         boolean takenBack = change(node, ServiceMetadata.wantNoMore(app)).isPresent();
-        say(What.FAILED, node, failure.get() + (takenBack ? "" : "; the replica may still start on that node, so check again later"));
+        say(
+                What.FAILED,
+                node,
+                failure.get() + (takenBack ? "" : "; the replica may still start on that node, so check again later"));
         return false;
     }
 
@@ -150,7 +156,8 @@ final class ServiceLaunch {
                     say(
                             What.READY,
                             node,
-                            "is running the service" + look.copy().map(id -> " as session " + id).orElse(""));
+                            "is running the service"
+                                    + look.copy().map(id -> " as session " + id).orElse(""));
                     return Optional.empty();
                 }
                 if (look.state() == State.FAILED) return Optional.of(look.why());

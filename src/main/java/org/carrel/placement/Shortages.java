@@ -22,8 +22,9 @@ final class Shortages {
                 .flatMap(node -> knownNodes.member(node).stream())
                 .map(member -> member.name() + " " + shortage(member.load(), placementRequest.demand()))
                 .collect(Collectors.joining("; "));
-        String more =
-                candidates.size() > NAMED_MOST ? "; and " + (candidates.size() - NAMED_MOST) + " other servers are full" : "";
+        String more = candidates.size() > NAMED_MOST
+                ? "; and " + (candidates.size() - NAMED_MOST) + " other servers are full"
+                : "";
         return "no server has free capacity right now: " + loads + more + "; stop a session or try again later";
     }
 
@@ -32,11 +33,14 @@ final class Shortages {
         if (load.live() >= places) return "has all " + places + " session slots in use";
         Resources free = load.capacity().total().minus(load.committed());
         if (demand.memoryBytes() > free.memoryBytes())
-            return "has " + (free.memoryBytes() >> 20) + " MiB of memory free, but the session needs " + (demand.memoryBytes() >> 20) + " MiB";
+            return "has " + (free.memoryBytes() >> 20) + " MiB of memory free, but the session needs "
+                    + (demand.memoryBytes() >> 20) + " MiB";
         if (demand.cpuMillis() > free.cpuMillis())
-            return "has " + free.cpuMillis() / 1000.0 + " cores free, but the session needs " + demand.cpuMillis() / 1000.0;
+            return "has " + free.cpuMillis() / 1000.0 + " cores free, but the session needs "
+                    + demand.cpuMillis() / 1000.0;
         if (demand.gpus() > free.gpus())
-            return "has " + free.gpus() + " of " + load.capacity().total().gpus() + " GPUs free, but the session needs " + demand.gpus();
+            return "has " + free.gpus() + " of " + load.capacity().total().gpus() + " GPUs free, but the session needs "
+                    + demand.gpus();
         return "was full a moment ago";
     }
 }

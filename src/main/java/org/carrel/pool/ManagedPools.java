@@ -221,7 +221,8 @@ public final class ManagedPools implements Pools, AutoCloseable {
     public Wanted want(String name, UserId user) throws IOException, InterruptedException {
         Managed pool = pool(name);
         if (!pool.inherited().isKnown(PATIENCE))
-            throw new IOException("the cloud provider has not yet listed the machines inherited from the previous service");
+            throw new IOException(
+                    "the cloud provider has not yet listed the machines inherited from the previous service");
         Optional<Place> inherited = pool.inherited().of(user);
         if (inherited.isPresent()) return new Given(inherited.get());
         if (choice(pool.settings()).draining() && !has(pool.manager(), user))
@@ -325,7 +326,11 @@ public final class ManagedPools implements Pools, AutoCloseable {
         try {
             pool(settings.name()).manager().rule(rules).get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | CancellationException | TimeoutException busy) {
-            log.warn("could not apply the pool override immediately, it" + " will take effect later pool={} cause=\"{}\"", settings.name(), busy.toString());
+            log.warn(
+                    "could not apply the pool override immediately, it"
+                            + " will take effect later pool={} cause=\"{}\"",
+                    settings.name(),
+                    busy.toString());
         }
     }
 

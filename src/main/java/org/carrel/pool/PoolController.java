@@ -289,8 +289,7 @@ final class PoolController implements AutoCloseable {
     private void trouble(Optional<String> now) {
         if (now.equals(trouble)) return;
         trouble = now;
-        if (now.isPresent())
-            log.warn("could not list the pool's machines pool={} cause=\"{}\"", name(), now.get());
+        if (now.isPresent()) log.warn("could not list the pool's machines pool={} cause=\"{}\"", name(), now.get());
         else log.info("listing the pool's machines works again pool={}", name());
     }
 
@@ -373,7 +372,10 @@ final class PoolController implements AutoCloseable {
         try {
             call.run();
         } catch (IOException failed) {
-            log.info("request to the cloud provider failed and will be retried pool={} cause=\"{}\"", name(), failed.getMessage());
+            log.info(
+                    "request to the cloud provider failed and will be retried pool={} cause=\"{}\"",
+                    name(),
+                    failed.getMessage());
         }
     }
 

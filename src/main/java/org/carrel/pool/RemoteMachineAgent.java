@@ -69,7 +69,8 @@ final class RemoteMachineAgent implements MachineAgent {
             asked.getOutputStream().write(machineOrder);
             int status = asked.getResponseCode();
             if (status == 403) return Optional.empty();
-            if (status != 200 && status != 409) throw new IOException("the machine's agent returned HTTP status " + status);
+            if (status != 200 && status != 409)
+                throw new IOException("the machine's agent returned HTTP status " + status);
             try (InputStream body = status == 200 ? asked.getInputStream() : asked.getErrorStream()) {
                 return Optional.of(OrderWords.read(body.readNBytes(OrderWords.BYTES_MOST), Told.class));
             }

@@ -31,7 +31,8 @@ public final class ProgressFeed implements Feed<Progress> {
         while (!finished) {
             Optional<View> view = views.next(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));
             if (view.isEmpty()) return Optional.empty();
-            Progress now = view.get().session(id).map(ProgressFeed::of).orElse(failed(new End.Lost("session not found")));
+            Progress now =
+                    view.get().session(id).map(ProgressFeed::of).orElse(failed(new End.Lost("session not found")));
             if (last.isPresent() && last.get().equals(now)) continue;
             last = Optional.of(now);
             if (now.stage() == Stage.READY || now.stage() == Stage.FAILED) {

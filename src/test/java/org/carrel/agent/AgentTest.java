@@ -285,7 +285,8 @@ class AgentTest {
             SessionId mute = bench.granted(agent, "ada", "mute").id();
             SessionId deaf = bench.granted(agent, "ada", "deaf").id();
             SessionId sick = bench.granted(agent, "ada", "sick").id();
-            assertThat(endOf(agent, sick).sentence()).isEqualTo("the app was not ready within 5 s: the app responded with HTTP status 500");
+            assertThat(endOf(agent, sick).sentence())
+                    .isEqualTo("the app was not ready within 5 s: the app responded with HTTP status 500");
             assertThat(endOf(agent, deaf).sentence()).startsWith("the app was not ready within 5 s: ");
             assertThat(endOf(agent, mute).sentence()).contains("did not respond");
             assertThat(bench.machine.running).hasValue(0);

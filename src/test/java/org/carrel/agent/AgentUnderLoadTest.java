@@ -153,7 +153,8 @@ class AgentUnderLoadTest {
             Session ended = AgentBench.await(agent, session.id(), "ended");
             assertThat(((Ended) ended.state()).end())
                     .isInstanceOfSatisfying(
-                            End.Idle.class, idle -> assertThat(idle.why()).startsWith("the session has been idle for 2 h"));
+                            End.Idle.class,
+                            idle -> assertThat(idle.why()).startsWith("the session has been idle for 2 h"));
         }
     }
 

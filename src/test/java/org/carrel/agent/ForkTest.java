@@ -217,10 +217,11 @@ class ForkTest {
         try (Agent agent = forked().open()) {
             Await.until("it is told", PATIENT, () -> !agent.troubles().present().isEmpty());
             assertThat(agent.troubles().present().getFirst().what())
-                    .contains("desk start without forking", "opened while it was loaded: a connection");
+                    .contains("desk start without forking", "open after loading: a connection");
             Session session = ready(agent, "ada");
             assertThat(agent.log(session.id(), 100))
-                    .anyMatch(line -> line.startsWith("carrel: this session was not forked because it keeps open"));
+                    .anyMatch(line -> line.startsWith(
+                            "carrel: this session was not forked because the app left files or connections open"));
         }
     }
 

@@ -93,7 +93,8 @@ class RealFailuresTest {
                 "echo reading all the data; sleep 60; : {socket}");
         try (Agent agent = bench.open()) {
             End.Failed end = bench.failure(agent, "ada", "mute");
-            assertThat(end.cause()).isEqualTo("the app was not ready within 6 s: the app is not listening for connections");
+            assertThat(end.cause())
+                    .isEqualTo("the app was not ready within 6 s: the app is not listening for connections");
             assertThat(end.lastLines()).containsExactly("reading all the data");
         }
     }
@@ -102,7 +103,8 @@ class RealFailuresTest {
     void nobody_on_the_port_of_an_app_is_no_stranger() throws Exception {
         bench.app("deaf", new WebDriver(false), Optional.empty(), SHORT, "sh", "-c", "sleep 60; : {port}");
         try (Agent agent = bench.open()) {
-            assertThat(bench.failure(agent, "ada", "deaf").cause()).isEqualTo("the app was not ready within 6 s: the app is not listening for connections");
+            assertThat(bench.failure(agent, "ada", "deaf").cause())
+                    .isEqualTo("the app was not ready within 6 s: the app is not listening for connections");
         }
     }
 
@@ -198,8 +200,8 @@ class RealFailuresTest {
 
                 disk.fill();
                 assertThat(small.begin(agent, "ben", "serve"))
-                        .isEqualTo(
-                                new Begun.Impossible("the disk of n1 is full: 0 MiB is free and at least 1 MiB is required;"
+                        .isEqualTo(new Begun.Impossible(
+                                "the disk of n1 is full: 0 MiB is free and at least 1 MiB is required;"
                                         + " free up space in " + disk.at().resolve("state/agent")));
                 assertThat(small.begin(agent, "ada", "serve")).isInstanceOf(Begun.Existing.class);
                 assertThat(ReadinessProbe.ask("GET", RealBench.endpoint(running), "/", List.of()))

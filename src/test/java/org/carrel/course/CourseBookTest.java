@@ -73,7 +73,7 @@ class CourseBookTest {
     void what_cannot_be_written_down_is_refused_with_the_next_step() throws IOException {
         Files.createFile(directory.resolve("file"));
         CourseBook book = open("file/courses");
-        assertThatThrownBy(() -> book.put(BIOLOGY)).hasMessageContaining("try again when");
+        assertThatThrownBy(() -> book.put(BIOLOGY)).hasMessageContaining("try again after");
         assertThat(book.all()).isEmpty();
     }
 

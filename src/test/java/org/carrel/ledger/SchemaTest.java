@@ -141,8 +141,9 @@ class SchemaTest {
         run(raw, "update ledger_schema set version = 1000");
         assertThatThrownBy(books::open)
                 .isInstanceOf(SQLException.class)
-                .hasMessage("the ledger was created by a newer version of Carrel (schema version 1000, but this version supports up to " + Schema.newest()
-                        + "); upgrade Carrel on this node");
+                .hasMessage(
+                        "the ledger was created by a newer version of Carrel (schema version 1000, but this version supports up to "
+                                + Schema.newest() + "); upgrade Carrel on this node");
     }
 
     /// Columns and indexes.

@@ -107,8 +107,9 @@ class LimitsTest {
                             QuotaExceeded.Time.class,
                             time -> assertThat(time.again()).isEqualTo(PlaceLab.WEEK_ENDS));
             assertThat(no.excess().sentence())
-                    .isEqualTo("you have used up your weekly time quota: 10 h 5 min of 10 h; wait until it resets on Monday, or"
-                            + " ask an administrator for more time");
+                    .isEqualTo(
+                            "you have used up your weekly time quota: 10 h 5 min of 10 h; wait until it resets on Monday, or"
+                                    + " ask an administrator for more time");
             Grant grant = new Grant(
                     "g1",
                     new UserId("ada"),

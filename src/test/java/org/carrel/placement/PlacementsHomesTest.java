@@ -122,7 +122,8 @@ class PlacementsHomesTest {
             tell(lab.node(2), lab.node(1).name, 1);
             assertThat(lab.node(2).placements.start(now("ada", "t1")))
                     .isInstanceOfSatisfying(
-                            Begun.Impossible.class, no -> assertThat(no.why()).contains("the home directory of ada is on n2"));
+                            Begun.Impossible.class,
+                            no -> assertThat(no.why()).contains("the home directory of ada is on n2"));
             assertThat(lab.live()).isEmpty();
         }
     }

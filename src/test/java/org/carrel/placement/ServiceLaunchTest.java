@@ -83,7 +83,9 @@ class ServiceLaunchTest {
         assertThat(steps.getLast().what()).isEqualTo(What.DONE);
         assertThat(launch(0).getLast())
                 .isEqualTo(new Step(
-                        What.SHORT, Optional.empty(), "replicas of site: 0 of 0; unreachable nodes were not counted: n1"));
+                        What.SHORT,
+                        Optional.empty(),
+                        "replicas of site: 0 of 0; unreachable nodes were not counted: n1"));
     }
 
     @Test

@@ -27,7 +27,9 @@ public record Choice(String name, String title, List<Option> options) {
     public record Option(String name, String title, Audience audience, AppChanges changes) {
         public Option {
             require(isOption(name), "invalid option name: " + name);
-            require(!title.isBlank() && title.length() <= 80, "the title of option " + name + " must have 1 to 80 characters");
+            require(
+                    !title.isBlank() && title.length() <= 80,
+                    "the title of option " + name + " must have 1 to 80 characters");
         }
 
         public boolean isFor(Principal who) {
@@ -42,7 +44,9 @@ public record Choice(String name, String title, List<Option> options) {
     public Choice {
         options = List.copyOf(options);
         require(isName(name), "invalid choice name: " + name);
-        require(!title.isBlank() && title.length() <= 80, "the title of choice " + name + " must have 1 to 80 characters");
+        require(
+                !title.isBlank() && title.length() <= 80,
+                "the title of choice " + name + " must have 1 to 80 characters");
         require(
                 !options.isEmpty() && options.size() <= OPTIONS_MOST,
                 name + " must have 1 to " + OPTIONS_MOST + " options");

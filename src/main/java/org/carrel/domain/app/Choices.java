@@ -46,7 +46,8 @@ public record Choices(List<Choice> offered, Selection made) {
             List<String> options =
                     choice.get().options().stream().map(Choice.Option::name).toList();
             if (!options.contains(one.getValue()))
-                return Optional.of(one.getKey() + " cannot be " + one.getValue() + "; valid options: " + names(options));
+                return Optional.of(
+                        one.getKey() + " cannot be " + one.getValue() + "; valid options: " + names(options));
         }
         return Optional.empty();
     }

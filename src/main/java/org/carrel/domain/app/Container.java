@@ -98,7 +98,9 @@ public record Container(
             for (String path : List.of(source, target)) {
                 require(path.startsWith("/") && path.length() <= 4096, "must be an absolute path, not " + path);
                 require(path.chars().noneMatch(c -> c < ' '), "a volume path must not contain control characters");
-                require(!List.of(path.split("/")).contains(".."), "must be a path that does not contain \"..\", not " + path);
+                require(
+                        !List.of(path.split("/")).contains(".."),
+                        "must be a path that does not contain \"..\", not " + path);
             }
             require(!target.equals("/"), "a volume cannot be mounted at /, the root of the container");
         }
@@ -109,7 +111,8 @@ public record Container(
             boolean modeIsKnown = parts.length < 3 || parts[2].equals("ro") || parts[2].equals("rw");
             require(
                     parts.length <= 3 && modeIsKnown,
-                    "must be a host path, a container path, and ro or rw, such as /srv/data:/data:ro, not \"" + text + "\"");
+                    "must be a host path, a container path, and ro or rw, such as /srv/data:/data:ro, not \"" + text
+                            + "\"");
             return new Volume(
                     parts[0], parts.length > 1 ? parts[1] : parts[0], parts.length > 2 && parts[2].equals("ro"));
         }

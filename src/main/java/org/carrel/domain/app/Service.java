@@ -24,7 +24,9 @@ public record Service(
     public static final int PER_NODE_MOST = 64;
 
     public Service {
-        require(perNode >= 0 && perNode <= PER_NODE_MOST, "the number of replicas per node must be between 0 and " + PER_NODE_MOST);
+        require(
+                perNode >= 0 && perNode <= PER_NODE_MOST,
+                "the number of replicas per node must be between 0 and " + PER_NODE_MOST);
         install = List.copyOf(install);
         hosts = List.copyOf(hosts);
     }

@@ -47,7 +47,9 @@ public final class IdleDecision {
         if (useSignals.working()) return kept("the session is busy", Instant.MAX, lifeEnds);
         if (useSignals.cpuPercent() >= COMPUTING_PERCENT)
             return kept(
-                    "the session is using " + Math.round(useSignals.cpuPercent()) + "% of a CPU core", Instant.MAX, lifeEnds);
+                    "the session is using " + Math.round(useSignals.cpuPercent()) + "% of a CPU core",
+                    Instant.MAX,
+                    lifeEnds);
         return byUse(rule, rule.after().get(), useSignals, now, lifeEnds);
     }
 
@@ -73,7 +75,8 @@ public final class IdleDecision {
             return Optional.of(new Stop("the session reached its maximum lifetime of " + DurationFormat.words(life)));
         if (left.compareTo(notice(life, rule)) <= 0)
             return Optional.of(new Warn(
-                    "the session will reach its maximum lifetime of " + DurationFormat.words(life) + " in " + DurationFormat.words(left),
+                    "the session will reach its maximum lifetime of " + DurationFormat.words(life) + " in "
+                            + DurationFormat.words(left),
                     now.plus(left),
                     true));
         return Optional.empty();
@@ -92,7 +95,8 @@ public final class IdleDecision {
         if (!left.isPositive()) return new Stop(unusedFor);
         Instant stopsAt = now.plus(left);
         if (left.compareTo(notice(after, rule)) <= 0) return new Warn(unusedFor, stopsAt);
-        if (unused.equals(useSignals.sinceInput())) return kept("the session was last used " + ago(unused), stopsAt, lifeEnds);
+        if (unused.equals(useSignals.sinceInput()))
+            return kept("the session was last used " + ago(unused), stopsAt, lifeEnds);
         if (unused.equals(useSignals.sinceBusy()) && unused.compareTo(useSignals.age()) < 0)
             return kept("the session was last busy " + ago(unused), stopsAt, lifeEnds);
         return kept("the session started " + ago(unused), stopsAt, lifeEnds);

@@ -23,7 +23,9 @@ public record IdlePolicy(Optional<Duration> after, Duration warning, Optional<Du
     }
 
     public IdlePolicy {
-        require(after.isEmpty() || !after.get().isNegative() && !after.get().isZero(), "the idle timeout must be greater than 0");
+        require(
+                after.isEmpty() || !after.get().isNegative() && !after.get().isZero(),
+                "the idle timeout must be greater than 0");
         require(!warning.isNegative(), "the idle warning time cannot be negative");
         require(
                 maxLife.isEmpty()

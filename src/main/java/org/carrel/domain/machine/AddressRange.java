@@ -12,7 +12,9 @@ import java.util.StringJoiner;
 public record AddressRange(int size, BigInteger address, int bits) {
     public AddressRange {
         require(size == 4 || size == 16, "an IP address must have 4 or 16 bytes, not " + size);
-        require(bits >= 0 && bits <= size * 8, "a prefix of " + bits + " bits is invalid for an address of " + size + " bytes");
+        require(
+                bits >= 0 && bits <= size * 8,
+                "a prefix of " + bits + " bits is invalid for an address of " + size + " bytes");
     }
 
     public static AddressRange of(byte[] address, int bits) {

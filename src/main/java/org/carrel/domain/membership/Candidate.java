@@ -29,7 +29,8 @@ public record Candidate(String host, int port) implements Comparable<Candidate> 
     /// doors.
     /// @throws IllegalArgumentException with a message that says what was wanted
     public static Candidate of(String text) {
-        String wanted = "must be a host with an optional peer port, such as 192.168.1.7:7443, not \"" + shown(text) + "\"";
+        String wanted =
+                "must be a host with an optional peer port, such as 192.168.1.7:7443, not \"" + shown(text) + "\"";
         int colon = text.lastIndexOf(':');
         boolean bare = colon < 0 || text.indexOf(':') != colon && !text.startsWith("[") || text.endsWith("]");
         String host = bare ? text : text.substring(0, colon);

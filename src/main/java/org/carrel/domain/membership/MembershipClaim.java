@@ -21,7 +21,9 @@ public record MembershipClaim(
         Candidate door,
         Optional<Island> island) {
     public MembershipClaim {
-        require(cluster.length() <= 40 && !address.isEmpty() && address.length() <= 300, "the node address is empty or too long, or the cluster ID is too long");
+        require(
+                cluster.length() <= 40 && !address.isEmpty() && address.length() <= 300,
+                "the node address is empty or too long, or the cluster ID is too long");
         require(run.length() <= 64, "a run ID can have at most 64 characters");
     }
 

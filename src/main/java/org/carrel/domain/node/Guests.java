@@ -19,6 +19,7 @@ public record Guests(int number, Resources take) {
     String explain(String shortage) {
         return number == 0
                 ? shortage
-                : shortage + ". " + number + (number == 1 ? " guest is" : " guests are") + " also using this server, signed in to RStudio directly instead of through Carrel";
+                : shortage + ". " + number + (number == 1 ? " guest is" : " guests are")
+                        + " also using this server, signed in to RStudio directly instead of through Carrel";
     }
 }

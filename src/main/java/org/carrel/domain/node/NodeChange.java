@@ -139,7 +139,8 @@ final class NodeChange {
         List<Waiter<Resources>> before = before(request, waited);
         if (hasRoom(request.key(), demand, before)) return Optional.empty();
         int ahead = before.size();
-        return Optional.of("the free capacity on " + rules.node() + " is reserved for " + ahead + (ahead == 1 ? " user who has" : " users who have") + " waited longer");
+        return Optional.of("the free capacity on " + rules.node() + " is reserved for " + ahead
+                + (ahead == 1 ? " user who has" : " users who have") + " waited longer");
     }
 
     private NodeAnswer grant(NodeEvent.Begin begin, IdempotencyKey request) {

@@ -349,12 +349,17 @@ final class SessionTransitions {
 
     private End expired(int ahead) {
         return new End.Failed(
-                "the session timed out after " + DurationFormat.words(rules.reservationLife()) + " in the start queue: " + (ahead == 0 ? "earlier sessions took too long to start" : ahead + " other sessions were still ahead of it") + "; try again later",
+                "the session timed out after " + DurationFormat.words(rules.reservationLife()) + " in the start queue: "
+                        + (ahead == 0
+                                ? "earlier sessions took too long to start"
+                                : ahead + " other sessions were still ahead of it")
+                        + "; try again later",
                 List.of());
     }
 
     private void overdue(Entry entry, Optional<Workload> workload) {
-        End late = new End.Failed("the app was not ready within " + DurationFormat.words(entry.startTimeout()), List.of());
+        End late =
+                new End.Failed("the app was not ready within " + DurationFormat.words(entry.startTimeout()), List.of());
         if (workload.isPresent() || entry.isSeat()) stop(entry.session().id(), late);
         else if (entry.doomed().isPresent()) end(entry, entry.doomed().get(), Optional.empty());
         else doom(entry, late);

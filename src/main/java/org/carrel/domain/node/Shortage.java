@@ -17,14 +17,17 @@ final class Shortage {
         Capacity capacity = load.capacity();
         Resources free = capacity.total().minus(load.committed());
         List<String> missing = new ArrayList<>();
-        if (load.live() >= capacity.sessions())
-            missing.add("all " + capacity.sessions() + " session slots are in use");
+        if (load.live() >= capacity.sessions()) missing.add("all " + capacity.sessions() + " session slots are in use");
         if (demand.memoryBytes() > free.memoryBytes())
-            missing.add("the session needs " + memory(demand.memoryBytes()) + " of memory (" + memory(free.memoryBytes()) + " of " + memory(capacity.total().memoryBytes()) + " free)");
+            missing.add(
+                    "the session needs " + memory(demand.memoryBytes()) + " of memory (" + memory(free.memoryBytes())
+                            + " of " + memory(capacity.total().memoryBytes()) + " free)");
         if (demand.cpuMillis() > free.cpuMillis())
-            missing.add("the session needs " + cores(demand.cpuMillis()) + " (" + cores(free.cpuMillis()) + " of " + cores(capacity.total().cpuMillis()) + " free)");
+            missing.add("the session needs " + cores(demand.cpuMillis()) + " (" + cores(free.cpuMillis()) + " of "
+                    + cores(capacity.total().cpuMillis()) + " free)");
         if (demand.gpus() > free.gpus())
-            missing.add("the session needs " + gpus(demand.gpus()) + " (" + free.gpus() + " of " + capacity.total().gpus() + " free)");
+            missing.add("the session needs " + gpus(demand.gpus()) + " (" + free.gpus() + " of "
+                    + capacity.total().gpus() + " free)");
         return Optional.of(rules.node() + " is full: " + String.join("; ", missing)
                 + ". Stop a session that is no longer needed, or try again later");
     }
@@ -35,7 +38,8 @@ final class Shortage {
         if (capacity.sessions() == 0)
             return Optional.of(rules.node() + " is configured to run no sessions; raise node.capacity.sessions");
         if (demand.fitsIn(capacity.total())) return Optional.empty();
-        return Optional.of("a session needs " + shown(demand) + ", but the total capacity of " + rules.node() + " is " + shown(capacity.total()) + "; lower the app's resource requirements or raise node.capacity");
+        return Optional.of("a session needs " + shown(demand) + ", but the total capacity of " + rules.node() + " is "
+                + shown(capacity.total()) + "; lower the app's resource requirements or raise node.capacity");
     }
 
     private static String shown(Resources resources) {

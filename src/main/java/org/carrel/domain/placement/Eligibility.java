@@ -17,8 +17,8 @@ public final class Eligibility {
                 .isPresent()) return Optional.of("is not the selected server");
         if (placementRequest.home() instanceof HomeLocation.Local(var home)
                 && home.filter(node -> !node.equals(knownNode.name())).isPresent())
-            return Optional.of(
-                    "does not have the home directory of " + placementRequest.key().owner());
+            return Optional.of("does not have the home directory of "
+                    + placementRequest.key().owner());
         if (!knownNode.isUp()) return Optional.of("is not responding");
         if (knownNode.draining()) return Optional.of("is being drained");
         if (!knownNode.apps().contains(placementRequest.key().app()))
@@ -26,8 +26,7 @@ public final class Eligibility {
         for (Map.Entry<String, String> label : new TreeMap<>(placementRequest.labels()).entrySet())
             if (!label.getValue().equals(knownNode.labels().get(label.getKey())))
                 return Optional.of("does not have the label " + label.getKey() + "=" + label.getValue());
-        if (!knownNode.load().everFits(placementRequest.demand()))
-            return Optional.of("is too small for this app");
+        if (!knownNode.load().everFits(placementRequest.demand())) return Optional.of("is too small for this app");
         return Optional.empty();
     }
 
@@ -39,6 +38,8 @@ public final class Eligibility {
                 .toList();
         String shown = String.join(", ", reasons.subList(0, Math.min(3, reasons.size())));
         String more = reasons.size() > 3 ? ", and " + (reasons.size() - 3) + " more" : "";
-        return "no server can run " + placementRequest.key().app() + " right now: " + (reasons.isEmpty() ? "no servers were found" : shown + more) + "; check the servers, or try again later";
+        return "no server can run " + placementRequest.key().app() + " right now: "
+                + (reasons.isEmpty() ? "no servers were found" : shown + more)
+                + "; check the servers, or try again later";
     }
 }

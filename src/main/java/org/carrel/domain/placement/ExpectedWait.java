@@ -43,7 +43,8 @@ public record ExpectedWait(Duration soon, Duration likely, Duration late) {
 
     /// A part of a sentence.
     public String words() {
-        return "probably about " + DurationFormat.words(likely) + ", and unlikely to be more than " + DurationFormat.words(late);
+        return "probably about " + DurationFormat.words(likely) + ", and unlikely to be more than "
+                + DurationFormat.words(late);
     }
 
     private static Duration part(double millis, double ratio) {

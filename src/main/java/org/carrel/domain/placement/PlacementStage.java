@@ -46,7 +46,8 @@ public sealed interface PlacementStage {
 
         @Override
         public String sentence() {
-            return "all servers that can run this app are full, and you are number " + position + " in line; your session will start as soon as there is room";
+            return "all servers that can run this app are full, and you are number " + position
+                    + " in line; your session will start as soon as there is room";
         }
     }
 
@@ -60,7 +61,8 @@ public sealed interface PlacementStage {
 
         @Override
         public String sentence() {
-            return limit.taken() + (limit.most() == 1 ? " is in use" : " are in use") + ", and you are number " + position + " in line; your session will start when another session ends";
+            return limit.taken() + (limit.most() == 1 ? " is in use" : " are in use") + ", and you are number "
+                    + position + " in line; your session will start when another session ends";
         }
     }
 
@@ -75,7 +77,9 @@ public sealed interface PlacementStage {
         @Override
         public String sentence() {
             return nodes.stream().map(NodeName::value).collect(Collectors.joining(" or "))
-                    + " may be running this session but " + (nodes.size() == 1 ? "is" : "are") + " not responding; wait, or start a new session on" + " another server and abandon the old session";
+                    + " may be running this session but " + (nodes.size() == 1 ? "is" : "are")
+                    + " not responding; wait, or start a new session on"
+                    + " another server and abandon the old session";
         }
     }
 
@@ -89,7 +93,8 @@ public sealed interface PlacementStage {
 
         @Override
         public String sentence() {
-            return "your files are on " + node + ", which " + why + "; your session will start on that server as soon as possible";
+            return "your files are on " + node + ", which " + why
+                    + "; your session will start on that server as soon as possible";
         }
     }
 

@@ -12,7 +12,9 @@ public record ReplicaLimits(Duration every, long bytesPerSecond, int freePercent
     public static final ReplicaLimits USUAL = new ReplicaLimits(Duration.ofMinutes(3), 20 << 20, 20);
 
     public ReplicaLimits {
-        require(every.isPositive() && bytesPerSecond > 0, "the replication interval and bandwidth must be greater than 0");
+        require(
+                every.isPositive() && bytesPerSecond > 0,
+                "the replication interval and bandwidth must be greater than 0");
         require(freePercent >= 0 && freePercent <= 100, "the free disk space must be between 0 and 100 percent");
     }
 }

@@ -24,7 +24,9 @@ public final class WarmShares {
     /// @return of each eligible node that has room for one, 0 to `warm.wanted(…)`
     public static Map<NodeName, Integer> of(
             KnownNodes knownNodes, PlacementRequest placementRequest, Warm warm, Instant now) {
-        require(placementRequest.key().owner().is(Role.WARM), "not the key of a warm session: " + placementRequest.key());
+        require(
+                placementRequest.key().owner().is(Role.WARM),
+                "not the key of a warm session: " + placementRequest.key());
         int wanted = warm.wanted(used(knownNodes, placementRequest.key().app()), now);
         // in the order of the app, which decides between equals: else every app would begin at the same node
         Map<NodeName, NodeLoad> loads = new LinkedHashMap<>(); // told without the warm sessions there are

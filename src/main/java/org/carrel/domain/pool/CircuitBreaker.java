@@ -58,8 +58,9 @@ record CircuitBreaker(int failures, Instant last) {
                 ? "the last machine never got ready"
                 : "the last " + failures + " machines never got ready";
         if (until().isAfter(now))
-            return Optional.of(failed + "; the next attempt is in " + DurationFormat.words(Duration.between(now, until()))
-                    + (isOpen() ? ". Check the pool's image" : ""));
+            return Optional.of(
+                    failed + "; the next attempt is in " + DurationFormat.words(Duration.between(now, until()))
+                            + (isOpen() ? ". Check the pool's image" : ""));
         if (isOpen() && underWay > 0)
             return Optional.of(failed + ", so machines are launched one at a time. Check the pool's image");
         return Optional.empty();

@@ -50,7 +50,9 @@ record EngineListing(EngineGuarantees engine, Instant asked, Instant now) {
                         booting.boot(booting.bound(), rentedMachine.began());
                     default -> taken;
                 };
-            case ENDED -> throw new IllegalStateException(rentedMachine.token() + " is listed as present but has been terminated");
+            case ENDED ->
+                throw new IllegalStateException(
+                        rentedMachine.token() + " is listed as present but has been terminated");
         };
         return slot.in(next).with(rentedMachine.notes());
     }

@@ -13,7 +13,9 @@ import java.time.Instant;
 public record ExpectedUsers(String title, Instant from, Instant until, int users) {
     public ExpectedUsers {
         require(from.isBefore(until), "\"" + title + "\" must end after it starts");
-        require(users >= 1 && users <= SlotToken.SLOTS_MOST, "the number of expected users must be between 1 and 1000, not " + users);
+        require(
+                users >= 1 && users <= SlotToken.SLOTS_MOST,
+                "the number of expected users must be between 1 and 1000, not " + users);
     }
 
     /// Something is made ready for it, or its users come.

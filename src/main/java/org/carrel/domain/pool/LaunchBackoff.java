@@ -14,9 +14,13 @@ record LaunchBackoff(int refusals, Instant until, String why) {
     LaunchBackoff refused(Refusal refusal, Instant now) {
         return switch (refusal) {
             case THROTTLED -> longer(Duration.ofSeconds(2), now, "the cloud provider is rate limiting requests");
-            case CAPACITY -> longer(Duration.ofSeconds(10), now, "the cloud provider has no capacity for this machine type");
+            case CAPACITY ->
+                longer(Duration.ofSeconds(10), now, "the cloud provider has no capacity for this machine type");
             case IMPOSSIBLE ->
-                longer(Duration.ofMinutes(1), now, "the cloud provider rejected the pool's settings; see the log for the reason");
+                longer(
+                        Duration.ofMinutes(1),
+                        now,
+                        "the cloud provider rejected the pool's settings; see the log for the reason");
             // it can be asked again at once: the token makes it safe
             case UNANSWERED, OTHERWISE -> this;
         };

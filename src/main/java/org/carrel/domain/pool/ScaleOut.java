@@ -92,7 +92,8 @@ final class ScaleOut {
 
     private Optional<String> hindrance() {
         if (launches.size() >= rules.pace().launches())
-            return Optional.of(rules.pace().launches() + " machines were launched in the last minute, which is the limit");
+            return Optional.of(
+                    rules.pace().launches() + " machines were launched in the last minute, which is the limit");
         return launchBackoff
                 .hindrance(now)
                 .or(() -> circuitBreaker.hindrance(count(true), now))
@@ -105,7 +106,9 @@ final class ScaleOut {
         long ceiling = rules.cost().ceiling().get();
         long already = spent.getAsLong();
         if (already + (count(false) + 1) * rules.cost().hour() <= ceiling) return Optional.empty();
-        return Optional.of("usage this month has cost " + Spending.money(already) + " of the " + Spending.money(ceiling) + " allowed, and running machines need the rest. Raise" + " the pool's ceiling or wait until next month");
+        return Optional.of("usage this month has cost " + Spending.money(already) + " of the " + Spending.money(ceiling)
+                + " allowed, and running machines need the rest. Raise"
+                + " the pool's ceiling or wait until next month");
     }
 
     private int count(boolean onlyUnready) {

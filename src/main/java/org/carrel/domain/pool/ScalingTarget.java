@@ -32,14 +32,14 @@ record ScalingTarget(int warm, String because, boolean isSteady) {
             return new ScalingTarget(0, "each machine is launched on demand for its user", false);
         List<ExpectedUsers> open = open(rules, now);
         int expected = stillExpected(rules, slots, now);
-        ScalingTarget scalingTarget = rules.minFree() == 0
-                ? new ScalingTarget(0, "min-free is 0", false)
-                : new ScalingTarget(rules.minFree(), "min-free is " + rules.minFree(), false);
+        ScalingTarget scalingTarget = new ScalingTarget(rules.minFree(), "min-free is " + rules.minFree(), false);
         if (expected > scalingTarget.warm)
             scalingTarget = new ScalingTarget(expected, because(open, expected, now), true);
         if (rush.warm() > scalingTarget.warm)
             scalingTarget = new ScalingTarget(
-                    rush.warm(), rush.came() + " users arrived in the last " + DurationFormat.words(PoolLine.LATELY), true);
+                    rush.warm(),
+                    rush.came() + " users arrived in the last " + DurationFormat.words(PoolLine.LATELY),
+                    true);
         boolean isSteady = !open.isEmpty() || rush.warm() > 0;
         return scalingTarget.warm > rules.max()
                 ? new ScalingTarget(

@@ -18,7 +18,9 @@ public record SlotToken(String pool, int slot, Generation generation) {
 
     public SlotToken {
         require(NAME.matcher(pool).matches(), "a pool name must match " + NAME);
-        require(slot >= 1 && slot <= SLOTS_MOST, "the slot number must be between 1 and " + SLOTS_MOST + ", not " + slot);
+        require(
+                slot >= 1 && slot <= SLOTS_MOST,
+                "the slot number must be between 1 and " + SLOTS_MOST + ", not " + slot);
     }
 
     /// At most 64 characters of ASCII, as an EC2 client token must be.

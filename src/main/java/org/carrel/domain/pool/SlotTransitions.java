@@ -130,7 +130,8 @@ final class SlotTransitions {
         else if (!(taken instanceof Booting booting)) put(slot.in(taken.boot(Optional.empty(), now)));
         else {
             put(slot.in(booting.ours(true)));
-            if (isOverdue(booting.since())) drain(booting.token(), "the machine never became ready", Duration.ZERO, false);
+            if (isOverdue(booting.since()))
+                drain(booting.token(), "the machine never became ready", Duration.ZERO, false);
         }
     }
 
@@ -179,13 +180,14 @@ final class SlotTransitions {
                     .filter(life -> use.age().compareTo(life) >= 0)
                     .isPresent();
             drain(token, why, isOld ? Duration.ZERO : rules.idle().after().orElse(Duration.ZERO), false);
-        } else if (neverCame) drain(token, user + " never connected to the machine", rules.pace().neverCame(), false);
+        } else if (neverCame)
+            drain(token, user + " never connected to the machine", rules.pace().neverCame(), false);
     }
 
     private void resting(Slot slot, Taken taken) {
         if (!(taken instanceof Draining draining)) {
-            Draining rests =
-                    new Draining(taken.token(), Optional.empty(), "the machine is shutting itself down", Duration.ZERO, true, now);
+            Draining rests = new Draining(
+                    taken.token(), Optional.empty(), "the machine is shutting itself down", Duration.ZERO, true, now);
             put(slot.in(rests));
         } else if (draining.rests()
                 && draining.since().plus(rules.engine().lag()).isBefore(now)) {
@@ -212,8 +214,8 @@ final class SlotTransitions {
         if (slot.contact().silent() >= SILENT_MOST && isGivenUp(slot, taken))
             terminate(
                     slot,
-                    taken.end(
-                            "the machine has not responded since " + slot.contact().since().orElse(now)));
+                    taken.end("the machine has not responded since "
+                            + slot.contact().since().orElse(now)));
         else if (slot.contact().silent() > 2)
             switch (taken) {
                 case Offered offered -> put(slot.in(offered.back()));

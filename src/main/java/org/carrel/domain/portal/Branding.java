@@ -18,7 +18,9 @@ public record Branding(
     public static final Branding USUAL = new Branding("Carrel", Optional.empty(), Optional.empty(), List.of(), "");
 
     public Branding {
-        require(!name.isBlank() && name.length() <= NAME_MOST, "the portal name must have 1 to " + NAME_MOST + " characters");
+        require(
+                !name.isBlank() && name.length() <= NAME_MOST,
+                "the portal name must have 1 to " + NAME_MOST + " characters");
         require(contact.length() <= CONTACT_MOST, "the contact text must have at most " + CONTACT_MOST + " characters");
         languages = List.copyOf(languages);
     }

@@ -20,7 +20,9 @@ public record AppNames(String name, String title, AppId app) {
     public AppNames {
         require(name.length() <= NAME_MOST, "an app name can have at most " + NAME_MOST + " characters");
         require(title.length() <= TITLE_MOST, "an app title can have at most " + TITLE_MOST + " characters");
-        require((name + title).chars().noneMatch(Character::isISOControl), "an app name or title must be a single line of text");
+        require(
+                (name + title).chars().noneMatch(Character::isISOControl),
+                "an app name or title must be a single line of text");
     }
 
     /// With an address that is near to what people call it, and nobody else's.

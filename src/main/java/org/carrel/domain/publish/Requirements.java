@@ -8,6 +8,8 @@ import static org.carrel.domain.Require.require;
 /// @param python likewise
 public record Requirements(String mode, String r, String python) {
     public Requirements {
-        require(mode.length() <= 40 && r.length() <= 80 && python.length() <= 80, "the manifest is invalid: the app mode, R version or Python version is too long");
+        require(
+                mode.length() <= 40 && r.length() <= 80 && python.length() <= 80,
+                "the manifest is invalid: the app mode, R version or Python version is too long");
     }
 }

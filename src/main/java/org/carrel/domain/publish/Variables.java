@@ -29,7 +29,9 @@ public record Variables(Map<String, Stamped<Optional<SecretValue>>> byName) {
     public Variables {
         byName = Map.copyOf(byName);
         for (String name : byName.keySet())
-            require(NAME.matcher(name).matches(), "a variable name can contain only letters, digits and _, and cannot start with a digit");
+            require(
+                    NAME.matcher(name).matches(),
+                    "a variable name can contain only letters, digits and _, and cannot start with a digit");
     }
 
     public SortedMap<String, SecretValue> values() {

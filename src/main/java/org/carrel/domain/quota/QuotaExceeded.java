@@ -27,7 +27,8 @@ public sealed interface QuotaExceeded {
         public String sentence() {
             String ofApp = app().map(app -> " of " + app).orElse("");
             return (limit.most() == 1 ? "you can run 1 session" : "you can run " + limit.most() + " sessions") + ofApp
-                    + " at a time and already have " + used + "; stop a session, or ask an administrator to raise your quota";
+                    + " at a time and already have " + used
+                    + "; stop a session, or ask an administrator to raise your quota";
         }
     }
 
@@ -41,7 +42,10 @@ public sealed interface QuotaExceeded {
 
         @Override
         public String sentence() {
-            return "you have used up your weekly time quota" + app().map(app -> " for " + app).orElse("") + ": " + DurationFormat.words(used) + " of " + DurationFormat.words(budget.weekly()) + "; wait until it resets on Monday, or ask an administrator for more time";
+            return "you have used up your weekly time quota"
+                    + app().map(app -> " for " + app).orElse("") + ": " + DurationFormat.words(used) + " of "
+                    + DurationFormat.words(budget.weekly())
+                    + "; wait until it resets on Monday, or ask an administrator for more time";
         }
     }
 }

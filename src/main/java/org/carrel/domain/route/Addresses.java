@@ -59,7 +59,8 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
         if (!hosts.contains(host))
             return services.at(host)
                     .map(app -> onServiceHost(app, path))
-                    .orElseGet(() -> new Destination.Nowhere(421, "this server does not serve the requested host name"));
+                    .orElseGet(
+                            () -> new Destination.Nowhere(421, "this server does not serve the requested host name"));
         if (path.startsWith(SERVICES)) return ofService(authority, path, query);
         if (path.startsWith(FRONTS)) return atFront(path.substring(FRONTS.length()));
         if (!path.startsWith(SESSIONS))

@@ -23,7 +23,9 @@ public final class LoadedKeys {
 
     static String name(String loaded, int number) {
         require(loaded.matches("[0-9a-f]{1,32}"), "invalid digest: " + loaded);
-        require(number >= 0 && number <= NUMBER_MOST, "the session number must be between 0 and " + NUMBER_MOST + ", not " + number);
+        require(
+                number >= 0 && number <= NUMBER_MOST,
+                "the session number must be between 0 and " + NUMBER_MOST + ", not " + number);
         return loaded + BETWEEN + number;
     }
 

@@ -18,7 +18,9 @@ public record ShareLink(String digest, ShareRole role, Instant until, int places
 
     public ShareLink {
         require(digest.matches("[0-9a-f]{64}"), "a digest must have 64 hex digits");
-        require(places >= 1 && places <= PLACES_MOST, "a share link must allow 1 to " + PLACES_MOST + " people, not " + places);
+        require(
+                places >= 1 && places <= PLACES_MOST,
+                "a share link must allow 1 to " + PLACES_MOST + " people, not " + places);
         taken = Set.copyOf(taken);
     }
 

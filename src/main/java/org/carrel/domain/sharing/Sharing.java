@@ -94,7 +94,8 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
 
     private Outcome offer(SharingChange.Offer offer, Instant now) {
         if (offer.life().compareTo(LONGEST) > 0) return refused("a share link can be valid for at most one day");
-        if (links.size() >= LINKS_MOST) return refused("this session already has " + LINKS_MOST + " share links; revoke a link first");
+        if (links.size() >= LINKS_MOST)
+            return refused("this session already has " + LINKS_MOST + " share links; revoke a link first");
         ShareLink link = new ShareLink(offer.digest(), offer.role(), now.plus(offer.life()), offer.places());
         return new Outcome.Changed(
                 withLinks(Stream.concat(links.stream(), Stream.of(link)).toList()));
@@ -124,7 +125,8 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
         if (welcome) return with(new Participant(request.by(), request.role(), now.plus(USUAL), false));
         List<JoinRequest> others =
                 requests.stream().filter(it -> !it.by().equals(request.by())).toList();
-        if (others.size() >= REQUESTS_MOST) return refused("too many requests to join this session are pending; try again in a few minutes");
+        if (others.size() >= REQUESTS_MOST)
+            return refused("too many requests to join this session are pending; try again in a few minutes");
         return new Outcome.Changed(new Sharing(
                 links,
                 participants,
@@ -134,7 +136,8 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
     private Outcome answer(UserId to, boolean yes, Instant now) {
         Optional<JoinRequest> asked =
                 requests.stream().filter(it -> it.by().equals(to)).findFirst();
-        if (asked.isEmpty()) return refused(to + " no longer has a pending request to join; they can send a new request");
+        if (asked.isEmpty())
+            return refused(to + " no longer has a pending request to join; they can send a new request");
         Sharing answered = new Sharing(
                 links,
                 participants,

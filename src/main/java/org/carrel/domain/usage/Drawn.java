@@ -10,7 +10,9 @@ public record Drawn(long cpuMillis, long memoryMibSeconds, long money) {
     public static final Drawn NOTHING = new Drawn(0, 0, 0);
 
     public Drawn {
-        require(cpuMillis >= 0 && memoryMibSeconds >= 0 && money >= 0, "CPU time, memory usage and cost cannot be negative");
+        require(
+                cpuMillis >= 0 && memoryMibSeconds >= 0 && money >= 0,
+                "CPU time, memory usage and cost cannot be negative");
     }
 
     public Drawn plus(Drawn other) {

@@ -8,6 +8,8 @@ public record VisitorLimits(int most, int perAddress) {
     public static final VisitorLimits DEFAULT = new VisitorLimits(100, 10);
 
     public VisitorLimits {
-        require(most >= 0 && perAddress >= 1, "the visitor limit cannot be negative, and the limit per address must be at least 1");
+        require(
+                most >= 0 && perAddress >= 1,
+                "the visitor limit cannot be negative, and the limit per address must be at least 1");
     }
 }

@@ -183,7 +183,8 @@ class NodeStateTest {
         assertThat(node.word(third)).isEqualTo("reserved");
         // both starts would be overdue too: that is another test
         node.pass(Duration.ofSeconds(1));
-        assertThat(((Ended) node.session(third).state()).end().sentence()).contains("timed out after 60 s in the start queue");
+        assertThat(((Ended) node.session(third).state()).end().sentence())
+                .contains("timed out after 60 s in the start queue");
         assertThat(node.state.committed()).isEqualTo(new Resources(2000, 2 * NodeDesk.GIB));
     }
 
@@ -192,7 +193,8 @@ class NodeStateTest {
         SessionId id = node.granted("ada", "desk");
         node.launched(id);
         node.pass(Duration.ofSeconds(90));
-        assertThat(((Draining) node.session(id).state()).because().sentence()).isEqualTo("the app was not ready within 60 s");
+        assertThat(((Draining) node.session(id).state()).because().sentence())
+                .isEqualTo("the app was not ready within 60 s");
         assertThat(node.state.live()).isEqualTo(1);
         node.on(new NodeEvent.Gone(id, new End.Lost("test")));
         assertThat(((Ended) node.session(id).state()).end().sentence()).isEqualTo("the app was not ready within 60 s");

@@ -38,7 +38,7 @@ class PoolStateTest {
         PoolDesk desk = new PoolDesk(rules(5, 3));
         desk.list();
         assertThat(desk.state.plan().sentence())
-                .isEqualTo("3 warm because at least 3 always are (0 ready, 3 starting)");
+                .isEqualTo("3 kept warm because min-free is 3 (0 ready, 3 starting)");
     }
 
     @Test
@@ -226,7 +226,8 @@ class PoolStateTest {
         desk.told(first, new Ownership.Held(ADA), unusedFor(idle));
         assertThat(desk.orders(first)).containsExactly(new MachineOrder.Retire(Optional.of(ADA), idle, false));
         desk.told(first, new Ownership.Retired());
-        assertThat(desk.all(Terminate.class)).containsExactly(new Terminate(first, "the session has been idle for 2 h"));
+        assertThat(desk.all(Terminate.class))
+                .containsExactly(new Terminate(first, "the session has been idle for 2 h"));
     }
 
     @Test
@@ -238,12 +239,12 @@ class PoolStateTest {
         desk.launched();
         desk.pass(Duration.ofMinutes(11));
         assertThat(desk.all(Launch.class)).hasSize(19);
-        assertThat(desk.state.plan().because())
-                .isEqualTo("20 users are expected for Statistics 1, starting in 9 min");
+        assertThat(desk.state.plan().because()).isEqualTo("20 users are expected for Statistics 1, starting in 9 min");
         for (SlotToken token : desk.launched()) desk.told(token, new Ownership.Free());
         desk.told(new SlotToken("r", 2, generation(desk, 2)), new Ownership.Held(ADA));
         desk.pass(Duration.ofMinutes(10));
-        assertThat(desk.state.plan().because()).isEqualTo("20 users are expected for Statistics 1; 1 of them have arrived");
+        assertThat(desk.state.plan().because())
+                .isEqualTo("20 users are expected for Statistics 1; 1 of them have arrived");
         assertThat(desk.pass(Duration.ofMinutes(30)).all(PoolEffect.Tell.class))
                 .noneMatch(tell -> tell.order() instanceof MachineOrder.Retire);
     }
