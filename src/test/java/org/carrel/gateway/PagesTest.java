@@ -62,7 +62,7 @@ class PagesTest {
             client.send(head(stage, "GET /s/abc/", "Accept: text/html\r\n"));
             assertThat(client.reply().body()).isEqualTo("a page");
             client.send(head(stage, "GET /s/abc/", ""));
-            assertThat(client.reply().body()).isEqualTo("404: no such session\n");
+            assertThat(client.reply().body()).isEqualTo("404: session not found\n");
         }
     }
 

@@ -289,7 +289,7 @@ class HandOverTest {
         Answer.Whole answer = ada.send(at("/").navigation());
         assertThat(answer.status()).isEqualTo(200);
         assertThat(text(answer))
-                .contains("the program was killed (status 137), most likely because it took more memory than it may")
+                .contains("the process was killed (exit status 137), probably because it exceeded its memory limit")
                 .contains("Killed")
                 .contains("\"startUrl\":\"http://localhost:8080/app/faithful\"");
         Answer.Whole script = ada.send(at("/data").fetch());

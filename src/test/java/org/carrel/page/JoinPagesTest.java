@@ -96,7 +96,7 @@ class JoinPagesTest {
         assertThat(ben.send(at("GET", "/.carrel/state").fetch()).status()).isEqualTo(404);
         Answer.Whole again = join("code=" + code);
         assertThat(again.status()).isEqualTo(410);
-        assertThat(text(again)).contains("Your stay has been ended");
+        assertThat(text(again)).contains("Your access to this session has ended");
     }
 
     @Test

@@ -214,7 +214,7 @@ class StartPagesTest {
         Answer.Whole refused =
                 ada.send(TestRequest.get("/app/desk/other?size=huge").navigation());
         assertThat(refused.status()).isEqualTo(400);
-        assertThat(text(refused)).contains("it can be small, large");
+        assertThat(text(refused)).contains("valid options: small, large");
         assertThat(house.agent.asked).hasSize(1);
     }
 
@@ -423,7 +423,7 @@ class StartPagesTest {
         String place = header(ada.send(TestRequest.get("/app/faithful").navigation()), "Location");
         assertThat(text(ada.send(TestRequest.get(place).navigation())))
                 .contains("\"kind\":\"holder-silent\"")
-                .contains("n2 may have this session")
+                .contains("n2 may be running this session")
                 .contains("\"elsewhereUrl\":\"" + place + "\\u0026carrel-elsewhere=1\"");
         assertThat(ada.send(TestRequest.get(place + "&carrel-elsewhere=1").navigation())
                         .status())

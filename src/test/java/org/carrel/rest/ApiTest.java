@@ -162,7 +162,7 @@ class ApiTest {
         Answer.Whole refused = house.askMeant(start.json("{\"app\":\"desk\",\"choices\":{\"size\":\"huge\"}}"));
         assertThat(refused.status()).isEqualTo(400);
         assertThat(body(refused).get("detail").asText())
-                .isEqualTo("choices: size can't be huge; it can be small, large");
+                .isEqualTo("choices: size cannot be huge; valid options: small, large");
         assertThat(house.agent.asked).hasSize(1);
     }
 
@@ -526,15 +526,15 @@ class ApiTest {
                 "{} | app: is required",
                 "{\"app\":null} | app: is required",
                 "{\"app\":\"faithful\",\"name\":\"a b\"} | name: ",
-                "{\"app\":\"faithful\",\"nme\":\"x\"} | unknown field \"nme\"; known: app, choices, elsewhere, name, node, queue, ticket",
-                "{\"app\":7} | field \"app\" has the wrong type; a text is wanted",
+                "{\"app\":\"faithful\",\"nme\":\"x\"} | unknown field \"nme\"; valid fields: app, choices, elsewhere, name, node, queue, ticket",
+                "{\"app\":7} | field \"app\" has the wrong type; expected a string",
                 "{\"app\":[\"x\"]} | field \"app\" has the wrong type",
                 "{\"app\":\"faithful\",\"app\":\"counter\"} | Duplicate",
-                "{\"app\":\"faithful\"} {} | stands behind the JSON value",
-                "[] | the body has the wrong type",
+                "{\"app\":\"faithful\"} {} | unexpected content after the JSON value",
+                "[] | the request body has the wrong type",
                 "null | must be a JSON object",
-                "{\"app\" | not well-formed JSON",
-                "x | not well-formed JSON at line 1",
+                "{\"app\" | invalid JSON",
+                "x | invalid JSON at line 1",
             })
     void a_wrong_body_is_refused_and_the_field_is_named(String sent, String told) throws Exception {
         Answer.Whole answer =

@@ -64,7 +64,7 @@ class CourseResourcesTest {
             :60          | :1001           | people
             2026-        | 0026-           | year
             UTC          | Mars            | zone
-            :90          | :0              | end after it begins
+            :90          | :0              | end after it starts
             :90          | :721            | 12 hours
             :90          | :90,"weeks":54  | weeks
             :90          | :90,"reserve":5 | reserve

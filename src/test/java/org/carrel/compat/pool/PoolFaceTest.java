@@ -121,7 +121,7 @@ class PoolFaceTest {
             pools.unheard.set(2);
             Answer.Whole answer = ask(command);
             assertThat(answer.status()).as(command).isEqualTo(503);
-            assertThat(json(answer).path("error").asText()).contains("doesn't know its machines yet; try again");
+            assertThat(json(answer).path("error").asText()).contains("has not listed its machines yet; try again");
         }
         pools.unheard.set(0);
         assertThat(said("GET_STATUS", "{}")).isEqualTo("{\"instances\":[\"i-0001\"]}");
