@@ -231,14 +231,16 @@ class PagesInBrowserTest {
         assertThat(page.getByLabel("Restart on another server: Hello"))
                 .hasAttribute("href", "/app/hello?carrel-elsewhere=1");
         assertThat(page.getByLabel("Stop: Hello")).hasCount(0);
-        assertThat(page.getByText("The server n3 is responding again, and this session is still running.")).hasCount(1);
+        assertThat(page.getByText("The server n3 is responding again, and this session is still running."))
+                .hasCount(1);
     }
 
     @Test
     void who_waits_for_files_on_a_dead_machine_can_go_on_with_their_copy() {
         page.navigate(portal.url("/away"));
         assertThat(page.locator(".copy p"))
-                .containsText("n3 last responded 3 minutes ago. The server n2 has a copy of your files, made 5 minutes ago.");
+                .containsText(
+                        "n3 last responded 3 minutes ago. The server n2 has a copy of your files, made 5 minutes ago.");
         page.locator(".copy button").click();
         page.waitForURL("**/away?carrel-elsewhere=1");
         assertThat(portal.unsafeCalls).containsExactly("POST /api/v1/homes/ada/restore sample-token");
@@ -343,8 +345,9 @@ class PagesInBrowserTest {
     @Test
     void the_audit_log_is_read_in_words_further_back_by_keyboard_and_by_user() {
         open("/audit");
-        assertThat(page.locator("tbody th"))
-                .containsText(new String[] {"Announcement posted", "Incorrect user name or password.", "Node returned to service"});
+        assertThat(page.locator("tbody th")).containsText(new String[] {
+            "Announcement posted", "Incorrect user name or password.", "Node returned to service"
+        });
         assertThat(page.locator("td.c-subject").first()).containsText("Text: <b>long");
         assertThat(page.locator("td.c-who").first()).hasText("carrel");
         page.getByText("Show older entries").press("Enter");
@@ -364,8 +367,8 @@ class PagesInBrowserTest {
     void gauges_show_what_warm_sessions_hold_beside_what_users_have() {
         for (String path : List.of("/admin", "/cluster")) {
             open(path);
-            Locator memory = page.locator(
-                    ".level:has([aria-label='Memory reserved: 11 GiB / 28 GiB, 7 GiB in warm sessions'])");
+            Locator memory =
+                    page.locator(".level:has([aria-label='Memory reserved: 11 GiB / 28 GiB, 7 GiB in warm sessions'])");
             assertThat(memory.locator("meter").last()).hasAttribute("value", "0.393");
             assertThat(memory.locator("meter.warm")).hasAttribute("value", "0.643");
             assertThat(page.getByText("11 GiB + 7 GiB / 28 GiB")).isVisible();
@@ -390,10 +393,13 @@ class PagesInBrowserTest {
         page.navigate(portal.url("/admin"));
         page.getByText("Post an announcement").click();
         page.getByLabel("Message to show").fill("Back at 19:00");
-        page.locator("dialog").getByText("Post", new Locator.GetByTextOptions().setExact(true)).click();
+        page.locator("dialog")
+                .getByText("Post", new Locator.GetByTextOptions().setExact(true))
+                .click();
         await(() -> !portal.unsafeCalls.isEmpty());
         assertThat(portal.unsafeCalls).containsExactly("POST /api/v1/notices sample-token");
-        assertThat(page.getByText("The announcement is now visible to all users.")).isVisible();
+        assertThat(page.getByText("The announcement is now visible to all users."))
+                .isVisible();
     }
 
     @Test
@@ -624,7 +630,9 @@ class PagesInBrowserTest {
                 new QuotaExceeded.Sessions(limit, 2).sentence(),
                 new PlacementStage.AtLimit(limit, 3).sentence(),
                 new PlacementStage.HomeAway(new NodeName("n2"), "does not have faithful").sentence(),
-                new End.Idle("the session has been idle for 2 d; RStudio will restore your R objects the next time you start it").sentence(),
+                new End.Idle(
+                                "the session has been idle for 2 d; RStudio will restore your R objects the next time you start it")
+                        .sentence(),
                 // as version 0.1 stored it
                 new End.Idle("nobody has used it for 2 d; RStudio keeps your objects for the next start").sentence(),
                 End.Stopped.saying("admin", "try again; later.").sentence(),
@@ -694,7 +702,8 @@ class PagesInBrowserTest {
         open("/sign-in/uni/callback");
         assertThat(page.getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName("Library")))
                 .hasAttribute("href", "/sign-in/lib");
-        assertThat(page.getByRole(AriaRole.ALERT)).containsText("Staff account of the University and its hospitals did not sign you in.");
+        assertThat(page.getByRole(AriaRole.ALERT))
+                .containsText("Staff account of the University and its hospitals did not sign you in.");
         assertThat(page.locator("#user")).not().isFocused();
     }
 
@@ -702,7 +711,8 @@ class PagesInBrowserTest {
     void who_forgot_to_sign_out_somewhere_does_so_from_here() {
         open("/account");
         page.getByText("Sign out everywhere else").click();
-        assertThat(page.getByText("You have been signed out in all other browsers.")).isVisible();
+        assertThat(page.getByText("You have been signed out in all other browsers."))
+                .isVisible();
         assertThat(portal.unsafeCalls).containsExactly("POST /api/v1/me/sign-out-elsewhere sample-token");
     }
 
@@ -738,8 +748,9 @@ class PagesInBrowserTest {
         open("/");
         assertThat(page.locator(".quota")).hasText("2 of 2 sessions · 9:30 h of 20:00 h used this week");
         assertThat(page.locator(".files"))
-                .hasText(Pattern.compile(
-                        "on n3\\. They were last copied to n2 .* n1 is back online\\. .* folder “from n1 2026-01-02 08.30”"));
+                .hasText(
+                        Pattern.compile(
+                                "on n3\\. They were last copied to n2 .* n1 is back online\\. .* folder “from n1 2026-01-02 08.30”"));
         open("/admin");
         Locator box = page.locator("section[aria-labelledby=limited]");
         assertThat(box.locator("tbody tr")).hasCount(1);
@@ -922,7 +933,8 @@ class PagesInBrowserTest {
         assertThat(cells.nth(3)).isFocused();
         page.keyboard().press("Enter");
         page.locator("dialog .danger").click();
-        assertThat(page.locator("dialog")).containsText("This machine is assigned to ada. Any unsaved work will be lost.");
+        assertThat(page.locator("dialog"))
+                .containsText("This machine is assigned to ada. Any unsaved work will be lost.");
         page.locator("dialog .danger").click();
         await(() -> portal.unsafeCalls.contains("POST /api/v1/pools/rstudio/slots/4/retire sample-token"));
     }

@@ -512,7 +512,9 @@ final class Samples {
     Map<String, Object> away() {
         Map<String, Object> facts = new java.util.HashMap<>(full());
         facts.put("kind", "home-away");
-        facts.put("text", "your files are on n3, which is not responding; your session will start on that server as soon as possible");
+        facts.put(
+                "text",
+                "your files are on n3, which is not responding; your session will start on that server as soon as possible");
         facts.put(
                 "waits",
                 Map.of("eventsUrl", "/api/v1/tickets/desk/events", "ticketUrl", "/tickets/desk", "user", "ada"));

@@ -32,7 +32,9 @@ class ServerSentencesTest {
             "the session is using ",
             "% of a CPU core",
             "the session will reach its maximum lifetime of ",
-            "the session was last used ", "the session was last busy ", "the session started ");
+            "the session was last used ",
+            "the session was last busy ",
+            "the session started ");
 
     private final Map<String, String> words = BundlesTest.read("en");
     private final String known = String.join("\n", BundlesTest.read("en.said").keySet());
