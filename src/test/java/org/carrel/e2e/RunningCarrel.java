@@ -397,11 +397,12 @@ final class RunningCarrel implements AutoCloseable {
     }
 
     static void await(String what, BooleanSupplier condition) throws Exception {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long start = System.nanoTime();
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > deadline)
+            Duration waited = Duration.ofNanos(System.nanoTime() - start);
+            if (waited.compareTo(PATIENCE) > 0)
                 throw new TimeoutException("waited " + PATIENCE + " for: " + what + lastWords());
-            TimeUnit.MILLISECONDS.sleep(50);
+            Thread.sleep(Await.pauseAfter(waited).plusMillis(40));
         }
     }
 
@@ -531,6 +532,8 @@ final class RunningCarrel implements AutoCloseable {
             if (process != null) stop();
         }
         OPEN.remove(this);
+        // The directory is about to be deleted, and the log of a failed test should show what the program logged.
+        System.out.println("--- output of " + portal() + "\n" + outputText());
         client.close();
         try (Stream<Path> all = Files.walk(state)) {
             for (Path path : all.sorted(Comparator.reverseOrder()).toList()) Files.delete(path);

@@ -1,63 +1,92 @@
 package org.carrel.support;
 
 import java.io.IOException;
-import java.io.InputStream;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.util.ArrayList;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.SecureRandom;
+import java.security.spec.AlgorithmParameterSpec;
+import java.security.spec.ECGenParameterSpec;
+import java.security.spec.NamedParameterSpec;
+import java.security.spec.RSAKeyGenParameterSpec;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
-import java.util.List;
+import java.util.Date;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/// A certificate that its own key has signed, and that key, as PEM files; made by the JDK's keytool.
+/// A self-signed certificate for `localhost`, `*.localhost` and 127.0.0.1, and its key, as PEM files.
 public record PemFiles(Path certificate, Path key) {
-    private static final char[] PASSWORD = "only-in-tests".toCharArray();
+    private static final Duration DEFAULT_VALIDITY = Duration.ofDays(3650);
+    private static final GeneralNames HOSTS = new GeneralNames(new GeneralName[] {
+        new GeneralName(GeneralName.dNSName, "localhost"),
+        new GeneralName(GeneralName.dNSName, "*.localhost"),
+        new GeneralName(GeneralName.iPAddress, "127.0.0.1")
+    });
 
-    /// for `localhost`, `*.localhost` and 127.0.0.1, for ten years
-    public static PemFiles make(Path directory, String name) throws IOException, InterruptedException {
-        return make(directory, name, "-keyalg", "EC", "-groupname", "secp256r1");
+    public enum KeyType {
+        EC_P256("EC", new ECGenParameterSpec("secp256r1"), "SHA384withECDSA"),
+        EC_P384("EC", new ECGenParameterSpec("secp384r1"), "SHA384withECDSA"),
+        RSA_2048("RSA", new RSAKeyGenParameterSpec(2048, RSAKeyGenParameterSpec.F4), "SHA384withRSA"),
+        ED25519("Ed25519", NamedParameterSpec.ED25519, "Ed25519");
+
+        private final String algorithm;
+        private final AlgorithmParameterSpec parameters;
+        private final String signature;
+
+        KeyType(String algorithm, AlgorithmParameterSpec parameters, String signature) {
+            this.algorithm = algorithm;
+            this.parameters = parameters;
+            this.signature = signature;
+        }
     }
 
-    /// @param more options of `keytool -genkeypair`
-    public static PemFiles make(Path directory, String name, String... more) throws IOException, InterruptedException {
-        Path store = directory.resolve(name + ".p12");
-        Files.deleteIfExists(store);
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                "-J-XX:TieredStopAtLevel=1",
-                "-J-XX:+UseSerialGC",
-                "-genkeypair",
-                "-alias",
-                name,
-                "-dname",
-                "CN=" + name,
-                "-ext",
-                "san=dns:localhost,dns:*.localhost,ip:127.0.0.1",
-                "-storetype",
-                "PKCS12",
-                "-keystore",
-                store.toString(),
-                "-storepass",
-                new String(PASSWORD)));
-        command.addAll(List.of(more));
-        if (!command.contains("-validity")) command.addAll(List.of("-validity", "3650"));
-        Process keytool = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String said = new String(keytool.getInputStream().readAllBytes());
-        if (keytool.waitFor() != 0) throw new IOException(said);
+    public static PemFiles make(Path directory, String name) throws IOException {
+        return make(directory, name, KeyType.EC_P256);
+    }
+
+    public static PemFiles make(Path directory, String name, KeyType type) throws IOException {
+        return make(directory, name, type, DEFAULT_VALIDITY);
+    }
+
+    public static PemFiles make(Path directory, String name, KeyType type, Duration validity) throws IOException {
         PemFiles files = new PemFiles(directory.resolve(name + ".crt"), directory.resolve(name + ".key"));
-        try (InputStream in = Files.newInputStream(store)) {
-            KeyStore keys = KeyStore.getInstance("PKCS12");
-            keys.load(in, PASSWORD);
-            Certificate certificate = keys.getCertificate(name);
-            Files.writeString(files.certificate, pem("CERTIFICATE", certificate.getEncoded()));
-            Files.writeString(
-                    files.key, pem("PRIVATE KEY", keys.getKey(name, PASSWORD).getEncoded()));
-        } catch (GeneralSecurityException broken) {
-            throw new IOException(broken);
+        try {
+            KeyPairGenerator generator = KeyPairGenerator.getInstance(type.algorithm);
+            generator.initialize(type.parameters);
+            KeyPair keys = generator.generateKeyPair();
+            Files.writeString(files.certificate, pem("CERTIFICATE", selfSigned(name, keys, type, validity)));
+            Files.writeString(files.key, pem("PRIVATE KEY", keys.getPrivate().getEncoded()));
+        } catch (GeneralSecurityException | OperatorCreationException failed) {
+            throw new IOException(failed);
         }
         return files;
+    }
+
+    private static byte[] selfSigned(String name, KeyPair keys, KeyType type, Duration validity)
+            throws IOException, GeneralSecurityException, OperatorCreationException {
+        X500Name subject = new X500Name("CN=" + name);
+        Instant now = Instant.now();
+        BigInteger serial = new BigInteger(63, new SecureRandom());
+        return new JcaX509v3CertificateBuilder(
+                        subject, serial, Date.from(now), Date.from(now.plus(validity)), subject, keys.getPublic())
+                .addExtension(Extension.subjectAlternativeName, false, HOSTS)
+                .addExtension(
+                        Extension.subjectKeyIdentifier,
+                        false,
+                        new JcaX509ExtensionUtils().createSubjectKeyIdentifier(keys.getPublic()))
+                .build(new JcaContentSignerBuilder(type.signature).build(keys.getPrivate()))
+                .getEncoded();
     }
 
     public PemFiles copy(Path directory) throws IOException {

@@ -43,11 +43,12 @@ public final class ProgramJar {
 
     /// How the program is started, as the script `carrel` does it: the same flags, and the cache that it makes at
     /// its first start. A start takes half the time with it, and these tests start it more than a hundred times.
-    /// Without the better compiler, which costs more than it saves in a minute.
+    /// The optimizing compiler is off because it costs more than it saves in a minute. The script delays
+    /// compilation only to hold that compiler back, so the delay is left out too.
     public static List<String> java() {
         List<String> command = new ArrayList<>(common());
         command.addAll(SERVER);
-        for (String more : List.of("FRUGAL", "CURVES", "PATIENT")) command.addAll(flags(more));
+        for (String more : List.of("FRUGAL", "CURVES")) command.addAll(flags(more));
         command.addAll(List.of("-XX:TieredStopAtLevel=1", "-Xmx512m"));
         command.addAll(cached());
         StarterCache.FILE.ifPresent(file -> command.add("-Dcarrel.starter.aot=" + file));

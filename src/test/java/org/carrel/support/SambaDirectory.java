@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.carrel.support.PemFiles.KeyType;
 
 /// A real Active Directory of the domain LAB (`lab.example`), until it is closed. It takes the ports 389, 636, 3268 and
 /// 3269 of loopback.
@@ -44,7 +45,7 @@ public final class SambaDirectory implements AutoCloseable {
                 "--adminpass=" + PASSWORD,
                 "--option=interfaces=lo",
                 "--option=bind interfaces only=yes");
-        PemFiles own = PemFiles.make(directory, "samba", "-keyalg", "RSA", "-keysize", "2048");
+        PemFiles own = PemFiles.make(directory, "samba", KeyType.RSA_2048);
         Files.setPosixFilePermissions(own.key(), PosixFilePermissions.fromString("rw-------"));
         Process process = new ProcessBuilder(
                         "samba",

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.carrel.support.PemFiles.KeyType;
 
 /// A real OpenLDAP with the directory `dc=lab,dc=example`, until it is closed. Its certificate is for `localhost` and
 /// 127.0.0.1, and it answers at 127.0.0.2 too, which the certificate doesn't name.
@@ -35,7 +36,7 @@ public final class Slapd implements AutoCloseable {
     /// @param directory for its files
     public static Slapd open(Path directory) throws Exception {
         // GnuTLS, which Debian builds it with, can't read the JDK's elliptic keys
-        PemFiles own = PemFiles.make(directory, "slapd", "-keyalg", "RSA", "-keysize", "2048");
+        PemFiles own = PemFiles.make(directory, "slapd", KeyType.RSA_2048);
         Path data = Files.createDirectory(directory.resolve("data"));
         Path file = Files.writeString(directory.resolve("slapd.conf"), """
                 include /etc/ldap/schema/core.schema

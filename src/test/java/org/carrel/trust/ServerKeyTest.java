@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.carrel.support.PemFiles;
+import org.carrel.support.PemFiles.KeyType;
 import org.carrel.trust.ServerKey.UnusableException;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -34,9 +35,9 @@ class ServerKeyTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"EC,-groupname,secp256r1", "RSA,-keysize,2048", "Ed25519,-validity,10"})
-    void keys_of_all_common_kinds_are_read(String algorithm, String option, String value) throws Exception {
-        PemFiles files = PemFiles.make(directory, "a", "-keyalg", algorithm, option, value);
+    @CsvSource({"EC_P256", "RSA_2048", "ED25519"})
+    void keys_of_all_common_kinds_are_read(KeyType type) throws Exception {
+        PemFiles files = PemFiles.make(directory, "a", type, Duration.ofDays(10));
         ServerKey pair = ServerKey.read(files.certificate(), files.key());
         assertThat(pair.chain()).hasSize(1);
         assertThat(pair.ends()).isAfter(Instant.now().plus(Duration.ofDays(8)));
@@ -58,7 +59,7 @@ class ServerKeyTest {
         PemFiles files = first.copy(directory);
         PemFiles others = second;
         refused(files.certificate(), others.key()).hasMessageContaining("does not match the certificate in");
-        PemFiles rsa = PemFiles.make(directory, "c", "-keyalg", "RSA", "-keysize", "2048");
+        PemFiles rsa = PemFiles.make(directory, "c", KeyType.RSA_2048);
         refused(files.certificate(), rsa.key()).hasMessageContaining("does not contain the EC key");
     }
 

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import org.carrel.support.Await;
 import org.carrel.support.PemFiles;
+import org.carrel.support.PemFiles.KeyType;
 import org.carrel.trust.ServerKey.UnusableException;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,7 +82,7 @@ class ListenerCertificateTest {
 
     @Test
     void an_end_within_two_weeks_is_told_ahead() throws Exception {
-        PemFiles soon = PemFiles.make(directory, "soon", "-keyalg", "EC", "-validity", "10");
+        PemFiles soon = PemFiles.make(directory, "soon", KeyType.EC_P384, Duration.ofDays(10));
         try (ListenerCertificate certificate =
                 ListenerCertificate.open(soon.certificate(), soon.key(), InstantSource.system())) {
             assertThat(certificate.problem().orElseThrow()).contains("expires at", "renew the certificate");

@@ -10,6 +10,7 @@ import org.carrel.gateway.Limits;
 import org.carrel.gateway.support.RawClient;
 import org.carrel.gateway.support.Stage;
 import org.carrel.support.PemFiles;
+import org.carrel.support.PemFiles.KeyType;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,9 +20,9 @@ class ServerContextsTest {
     Path directory;
 
     @ParameterizedTest
-    @CsvSource({"-keyalg RSA -keysize 2048, true", "-keyalg EC -groupname secp384r1, true", "-keyalg Ed25519, false"})
-    void every_kind_of_key_serves_both_versions(String key, boolean byBoringSsl) throws Exception {
-        PemFiles files = PemFiles.make(directory, "portal", key.split(" "));
+    @CsvSource({"RSA_2048, true", "EC_P384, true", "ED25519, false"})
+    void every_kind_of_key_serves_both_versions(KeyType key, boolean byBoringSsl) throws Exception {
+        PemFiles files = PemFiles.make(directory, "portal", key);
         try (ListenerCertificate certificate =
                         ListenerCertificate.open(files.certificate(), files.key(), InstantSource.system());
                 Stage stage = new Stage(Stage.settings(Limits.DEFAULT).with(certificate::context))) {
