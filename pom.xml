@@ -23,6 +23,7 @@
     <pekko.version>1.7.0</pekko.version>
     <jackson.version>2.22.4</jackson.version>
     <aws.version>2.40.0</aws.version>
+    <junit.version>6.1.3</junit.version>
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
@@ -33,8 +34,8 @@
     <!-- most of what tests run, they run a few times: ten times the usual calls before the better compiler begins -->
     <late.c2>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</late.c2>
     <test.jvms>3</test.jvms>
-    <!-- -Dgroups=... / -DexcludedGroups=... choose tests by tag; see CONTRIBUTING.md -->
-    <surefire.tags/>
+    <!-- A tag expression that selects the tests; src/test/runner/run.sh has one for each tier. -->
+    <surefire.tags>!long</surefire.tags>
   </properties>
 
   <dependencies>
@@ -109,7 +110,8 @@
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>1.6.6</version></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>1.0.1</version></dependency>
 
-    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>6.1.3</version><scope>test</scope></dependency>
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>${junit.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><version>${junit.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>3.27.7</version><scope>test</scope></dependency>
     <!-- Rserve's own Java client, LGPL 2.1 -->
     <dependency><groupId>org.rosuda.REngine</groupId><artifactId>Rserve</artifactId><version>1.8.1</version><scope>test</scope></dependency>

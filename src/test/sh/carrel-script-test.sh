@@ -46,7 +46,7 @@ END
 
 # A project of its own for each test: $home holds the script, a source, stub tools on PATH
 fresh_home() {
-    rm -rf "$box/a home" "$box/unpacked" "$box/no-arm" "$box/jvm" "$box/bin" "$box/elsewhere" "$box/trained" "$box/aot-breaks" "$box/builds" "$box/build-breaks" "$box/edit"
+    rm -rf "$box/a home" "$box/unpacked" "$box/no-arm" "$box/jvm" "$box/bin" "$box/elsewhere" "$box/trained" "$box/aot-breaks" "$box/builds" "$box/build-breaks" "$box/edit" "$box/unformatted"
     home="$box/a home"
     mkdir -p "$home/src/main" "$box/bin" "$box/jvm" "$box/elsewhere"
     cp "$project/carrel" "$home/carrel"
@@ -181,26 +181,82 @@ is_replaced() {
     equal "$(sed -n 's/^script=//p' "$box/pids")" "$(sed -n 's/.*pid=\([0-9]*\).*/\1/p' "$box/pids")"
 }
 help_unbuilt() { expect './carrel demo' "$home/carrel" --help; equal 0 "$(builds)"; }
-scripts_count_too() {
+has_test_runner() { # with stub script checks, and a stub mvn that reports the lines of $box/results
     mkdir -p "$home/src/build/lint" "$home/src/test/sh"
+    cp -R "$project/src/test/runner" "$home/src/test/"
     for script in src/build/lint/run src/test/sh/lint-test.sh src/test/sh/package-test.sh src/test/sh/carrel-script-test.sh; do
         printf '#!/bin/sh\necho "seen: %s"\n' "$script" >"$home/$script"
         chmod +x "$home/$script"
     done
+    printf 'passed\torg.ATest\t%s\t\n' one two three >"$box/results"
     cat >"$box/bin/mvn" <<END
 #!/bin/sh
+case "\$*" in *spotless:check) echo 'the format was checked'; [ ! -f "$box/unformatted" ]; exit ;; esac
+echo "\$*" >"$box/mvn-arguments"
+echo 'a line of Maven'
 mkdir -p "$home/target/surefire-reports"
-echo 'Tests run: 3, Failures: 0, Errors: 0, Skipped: 0' >"$home/target/surefire-reports/a.txt"
+echo 'a line of the class log' >"$home/target/surefire-reports/org.ATest-output.txt"
+echo 'expected 1 but was 2' >"$home/target/test-results/trace.txt"
+cat "$box/results" >>"$home/target/test-results/results.tsv"
+[ -s "$box/results" ] || echo '[ERROR] A.java:1: no such symbol'
+! grep -q ^failed "$box/results" && [ ! -f "$box/build-breaks" ]
 END
+}
+scripts_count_too() {
+    has_test_runner
     "$home/carrel" test --quick
-    expect 'seen: src/test/sh/carrel-script-test.sh' "$home/carrel" test --quick
-    expect 'tests passed: 3 tests' "$home/carrel" test --quick
+    grep 'seen: src/test/sh/carrel-script-test.sh' "$home/target/test-results/scripts.log"
+    expect '3 passed, 0 failed' "$home/carrel" test --quick
     echo 'echo "a fault in a script"; exit 1' >"$home/src/test/sh/carrel-script-test.sh"
     fails "$home/carrel" test --quick
     expect 'a fault in a script' "$home/carrel" test --quick
-    expect 'tests FAILED: 3 tests' "$home/carrel" test --quick
+    expect 'tests FAILED' "$home/carrel" test --quick
 }
-test_word() { expect 'unknown word "--quik"' "$home/carrel" test --quik; fails "$home/carrel" test --quik; }
+test_word() { has_test_runner; expect 'unknown option "--quik"' "$home/carrel" test --quik; fails "$home/carrel" test --quik; }
+test_format() {
+    has_test_runner
+    touch "$box/unformatted"
+    fails "$home/carrel" test --quick
+    expect 'the format was checked' "$home/carrel" test --quick
+}
+test_is_quiet() {
+    has_test_runner
+    case $("$home/carrel" test --quick 2>&1) in *'a line of'*) return 1 ;; esac
+    grep 'a line of Maven' "$home/target/test-results/maven.log"
+}
+test_failure() {
+    has_test_runner
+    printf 'failed\torg.ATest\tfour\ttrace.txt\n' >>"$box/results"
+    fails "$home/carrel" test --quick
+    for text in 'expected 1 but was 2' 'a line of the class log' "./carrel test 'ATest#four'" '3 passed, 1 failed'; do
+        expect "$text" "$home/carrel" test --quick
+    done
+}
+test_skips() {
+    has_test_runner
+    printf 'skipped\torg.ATest\tfour\trequires root\n' >>"$box/results"
+    expect 'requires root: ATest' "$home/carrel" test --quick
+    expect '3 passed, 0 failed, 1 skipped' "$home/carrel" test --quick
+}
+test_none_ran() {
+    has_test_runner
+    : >"$box/results"
+    fails "$home/carrel" test --quick
+    touch "$box/build-breaks"
+    expect 'A.java:1: no such symbol' "$home/carrel" test --quick
+}
+test_scenarios() {
+    has_test_runner
+    expect 'power-cut' "$home/carrel" test --long
+    expect 'no long scenario named "nothing"' "$home/carrel" test --long nothing
+    fails "$home/carrel" test --long nothing
+    echo 'missing_packages_of() { :; }' >>"$home/src/test/runner/packages.sh"
+    export CARREL_TEST_CACHE="$box/elsewhere"
+    "$home/carrel" test --long vanishing-clients
+    grep -F -- '-Dtest=VanishTest' "$box/mvn-arguments" | grep -F -- '-Dcarrel.vanish=10000'
+    "$home/carrel" test --long vanishing-clients vanish=7
+    grep -- '-Dcarrel.vanish=10000 .*-Dcarrel.vanish=7' "$box/mvn-arguments"
+}
 
 has_sources() {
     echo licence >"$home/LICENSE"
@@ -322,8 +378,8 @@ colon() {
     fails "$box/elsewhere/at 9:30/carrel" up
 }
 cache_told() {
-    expect 'preparing a quick start, once' "$home/carrel" up
-    case $("$home/carrel" up 2>&1) in *preparing*) return 1 ;; esac
+    expect 'creating the startup cache, once' "$home/carrel" up
+    case $("$home/carrel" up 2>&1) in *"startup cache"*) return 1 ;; esac
 }
 
 it 'without a JDK 25 it says how to get one' without_a_jdk
@@ -349,6 +405,12 @@ it 'the script is replaced by the program, so signals reach it' is_replaced
 it 'help needs no build' help_unbuilt
 it 'unknown words of test are refused' test_word
 it 'a run of all tests fails when those of scripts do' scripts_count_too
+it 'a test run fails when a source is not formatted' test_format
+it 'a test run keeps its logs in files' test_is_quiet
+it 'a failed test shows its trace, its log and the command that repeats it' test_failure
+it 'skipped tests are named with the reason' test_skips
+it 'a run without any test fails, and shows the errors of the build' test_none_ran
+it 'long scenarios are listed, and run by name with their parameters' test_scenarios
 it 'a release runs without Maven, from its own place' release_runs
 it 'in a release, build prepares the quick start' release_prepares
 it 'a release that is not whole says so, and does nothing that needs sources' release_read_only

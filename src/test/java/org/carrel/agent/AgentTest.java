@@ -44,6 +44,7 @@ import org.carrel.port.Progress.Stage;
 import org.carrel.port.SessionExtras;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -278,6 +279,7 @@ class AgentTest {
     }
 
     @Test
+    @Tag("slow")
     void a_program_that_never_answers_is_stopped_and_says_what_it_did_instead() throws Exception {
         bench.startTimeout = Duration.ofSeconds(5);
         bench.app("mute", "silent").app("deaf", "deaf").app("sick", "failing");
@@ -294,6 +296,7 @@ class AgentTest {
     }
 
     @Test
+    @Tag("slow")
     void a_port_that_a_stranger_holds_is_never_trusted() throws Exception {
         bench.app("honest", "answers", "port");
         bench.startTimeout = Duration.ofSeconds(5);

@@ -26,6 +26,7 @@ import org.carrel.port.AppCatalog.Entry;
 import org.carrel.support.Await;
 import org.carrel.support.FakeAgent;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -75,6 +76,7 @@ class AppSourcesTest {
     }
 
     @Test
+    @Tag("slow")
     void files_that_sessions_use_stay_and_so_do_those_that_new_sessions_get() throws Exception {
         Set<Path> used = new CopyOnWriteArraySet<>();
         try (ProcessLauncher launcher = launcher();

@@ -43,6 +43,7 @@ import org.carrel.port.View;
 import org.carrel.support.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -304,6 +305,7 @@ class WarmKeeperTest {
     }
 
     @Test
+    @Tag("slow")
     void an_app_that_changes_its_own_files_is_begun_ever_more_seldom_and_told() throws Exception {
         AtomicInteger starts = new AtomicInteger();
         try (Agent agent = open(step -> {

@@ -7,9 +7,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.carrel.cluster.MemberProcess.Line;
+import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Several JVMs on addresses of loopback, which find each other by a list.
 @Tag("slow")
@@ -111,7 +111,7 @@ class MembershipTest {
 
     /// In CI `MembershipRunTest` alone: a node that can't leave properly takes half a minute to end.
     @Test
-    @EnabledIfSystemProperty(named = "carrel.rounds", matches = "\\d+")
+    @LongScenario("membership")
     void a_goodbye_counts_though_another_node_is_out_of_reach() throws Exception {
         try (Members members = new Members(Members.LOOPBACK, false)) {
             List<MemberProcess> three = List.of(members.start(1, 2, 3), members.start(2, 1, 3), members.start(3, 1, 2));

@@ -54,6 +54,7 @@ import org.carrel.trust.Role;
 import org.carrel.trust.Trust;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -226,6 +227,7 @@ class DoorTest {
     }
 
     @Test
+    @Tag("slow")
     void a_preface_longer_than_its_bound_is_refused_though_it_makes_sense() throws Exception {
         String json = "{\"session\":\"adaadaadaadaadaa\",\"user\":\"ada\",\"kind\":\"http\"}";
         Door door = door(DoorLimits.DEFAULT);
@@ -246,6 +248,7 @@ class DoorTest {
     }
 
     @Test
+    @Tag("slow")
     void a_stranger_without_tls_or_with_garbage_gets_nothing() throws Exception {
         Door door = door(DoorLimits.DEFAULT);
         for (String bytes :

@@ -36,6 +36,7 @@ import org.carrel.trust.Role;
 import org.carrel.trust.Trust;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -242,6 +243,7 @@ class JoinTest {
     }
 
     @Test
+    @Tag("slow")
     void newcomers_who_say_nothing_take_only_their_own_places_and_not_for_long() throws Exception {
         JoinToken token = invite();
         try (SSLSocket silent = hello(token, Greeting.NEWCOMER, Joining.ALPN)) {

@@ -37,6 +37,7 @@ import org.carrel.trust.Role;
 import org.carrel.trust.Trust;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -200,6 +201,7 @@ class WebDoorTest {
     }
 
     @Test
+    @Tag("slow")
     void frames_that_make_no_sense_end_their_connection() throws Exception {
         for (int[] senseless : new int[][] {
             {0x81, 0x82, 0, 0, 0, 0, 'h', 'i'}, // text

@@ -19,15 +19,15 @@ import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.support.Needs;
 import org.carrel.support.SambaDirectory;
+import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// With Samba as a real Active Directory.
 @Needs(PERL)
-@EnabledIfSystemProperty(named = "carrel.samba", matches = "true")
+@LongScenario("active-directory")
 class ActiveDirectoryTest extends DirectoryContract {
     private static final String BASE = "DC=lab,DC=example";
     private static final String SERVICE = "administrator@lab.example";

@@ -8,12 +8,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.carrel.support.Needs;
+import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// One machine leaves an older version, goes back, and leaves it again. `-Dcarrel.from` names a checkout of that
 /// version that has been built; `-Dcarrel.back` another one to go back to.
-@EnabledIfSystemProperty(named = "carrel.from", matches = ".+")
+@LongScenario("downgrade")
 @Needs({Needs.Thing.ROOT, Needs.Thing.PERL})
 class BackAndForthTest {
     private final List<JsonNode> sessions = new ArrayList<>();

@@ -10,11 +10,13 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.carrel.support.FreePort;
 import org.carrel.support.ProgramJar;
+import org.carrel.support.tier.DefaultTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A whole program in use, its backup, and the same machine after its settings, its state and users' files were lost.
 @Tag("slow")
+@DefaultTier
 class BackupTripTest {
     private static final String WORDS = "three quiet desks\n";
 

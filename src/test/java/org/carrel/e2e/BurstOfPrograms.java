@@ -27,13 +27,13 @@ import java.util.stream.Stream;
 import org.carrel.cluster.Members;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
+import org.carrel.support.tier.LongScenario;
 import org.carrel.trust.ClusterKey;
 import org.carrel.trust.ClusterName;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -46,7 +46,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /// With `-Dcarrel.warm=600` so many sessions are begun and ended before, few at a time: the burst then meets programs
 /// that have been at work for a while, not ones that have just started. With `-Dcarrel.bursts=3` it comes three times.
 /// With `-Dcarrel.together=true` the machines share one JVM, and the gateways but the last, which is killed, another.
-@Tag("slow")
+@LongScenario("cluster-burst")
 @Needs({Needs.Thing.ROOT, Needs.Thing.PERL})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.MethodName.class)

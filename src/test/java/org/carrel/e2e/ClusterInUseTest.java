@@ -27,9 +27,9 @@ import org.carrel.support.Chromium;
 import org.carrel.support.FreePort;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The big days of three machines, each run by a property of its own: a class begins, a new version comes, all is
@@ -41,7 +41,7 @@ class ClusterInUseTest {
 
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    @EnabledIfSystemProperty(named = "carrel.class", matches = "\\d+")
+    @LongScenario("class-start")
     void a_class_on_cold_machines_is_ready_within_twice_the_time_of_bare_starts() throws Exception {
         int size = Integer.getInteger("carrel.class");
         long bareMillis = millisOfAll(size, _ -> this::bareStart);
@@ -82,7 +82,7 @@ class ClusterInUseTest {
 
     /// `-Dcarrel.from` names a checkout of the older version that has been built.
     @Test
-    @EnabledIfSystemProperty(named = "carrel.from", matches = ".+")
+    @LongScenario("upgrade-from-release")
     void pages_and_files_go_on_while_one_machine_after_the_other_leaves_an_older_version() throws Exception {
         try (ThreeMachines lab = new ThreeMachines(NUMBERS.size());
                 Playwright playwright = Chromium.playwright();
@@ -112,7 +112,7 @@ class ClusterInUseTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "carrel.restore", matches = "true")
+    @LongScenario("cluster-restore")
     void a_backup_makes_the_same_cluster_of_three_empty_machines() throws Exception {
         try (ThreeMachines lab = new ThreeMachines(NUMBERS.size())) {
             lab.start();

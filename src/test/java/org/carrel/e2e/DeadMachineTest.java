@@ -17,6 +17,7 @@ import org.carrel.support.Chromium;
 import org.carrel.support.ConsoleErrors;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.tier.DefaultTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @Tag("browser")
 @Needs({Thing.ROOT, Thing.CHROMIUM})
+@DefaultTier
 class DeadMachineTest {
     private static final Pattern SECOND = Pattern.compile("n2 at http://localhost:\\d+/, process (\\d+)");
     private static final double SLOW = 60_000;

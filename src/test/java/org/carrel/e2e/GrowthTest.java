@@ -13,14 +13,14 @@ import java.util.stream.Stream;
 import org.carrel.e2e.MeteredCarrel.Cost;
 import org.carrel.e2e.MeteredCarrel.Size;
 import org.carrel.support.Needs;
+import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Prints the table "Cost as work grows" of docs/benchmarks.md: `-Dcarrel.growth=all`, or rows such as `pages,nodes`.
 /// Each row has programs of its own, which have done its smallest work before they are measured.
 @Needs({Needs.Thing.ROOT, Needs.Thing.PERL})
-@EnabledIfSystemProperty(named = "carrel.growth", matches = ".+")
+@LongScenario("growth")
 class GrowthTest {
     /// in which each other node is asked for its samples once
     private static final Duration WINDOW = Duration.ofSeconds(10);

@@ -6,12 +6,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.carrel.support.tier.DefaultTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `carrel upgrade` under load: nobody is refused, reset or cut, no request is lost or done twice, no session ends.
 /// `-Dcarrel.rounds=20` runs the long form; CI runs a short one.
 @Tag("slow")
+@DefaultTier
 class HotRestartTest {
     private static final int ROUNDS = Integer.getInteger("carrel.rounds", 2);
     private static final int CLIENTS = 6;

@@ -6,12 +6,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.tier.DefaultTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A real notebook server with the R kernel, used as its page uses it: REST, then the kernel's WebSocket.
 @Tag("real")
 @Needs(Thing.JUPYTER)
+@DefaultTier
 class JupyterTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -17,12 +17,12 @@ import org.carrel.support.Chromium;
 import org.carrel.support.KeycloakRealm;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/// SAML by a broker, as the guide has it. One realm of the Keycloak that `src/test/oidc/keycloak` starts is the
+/// SAML by a broker, as the guide has it. One realm of the Keycloak that the scenario `keycloak` starts is the
 /// identity provider. Another has no users, speaks SAML with the first, and OpenID Connect with Carrel.
-@EnabledIfSystemProperty(named = "carrel.keycloak", matches = "http.*")
+@LongScenario("keycloak")
 @Needs({Thing.ROOT, Thing.CHROMIUM})
 class KeycloakBrokerTest {
     private static final String CAMPUS = "carrel-campus";

@@ -20,15 +20,15 @@ import org.carrel.support.Chromium;
 import org.carrel.support.KeycloakRealm;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A real Keycloak, and a Carrel whose clock libfaketime puts wrong.
-@EnabledIfSystemProperty(named = "carrel.keycloak", matches = "http.*")
+@LongScenario("keycloak")
 @Needs({Thing.ROOT, Thing.CHROMIUM})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KeycloakClockTest {

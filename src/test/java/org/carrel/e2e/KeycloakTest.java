@@ -22,18 +22,18 @@ import org.carrel.support.FreePort;
 import org.carrel.support.KeycloakRealm;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/// OpenID Connect with a real Keycloak, which `src/test/oidc/keycloak` starts. The second gateway begins each sign-in,
+/// OpenID Connect with a real Keycloak, which the scenario `keycloak` starts. The second gateway begins each sign-in,
 /// and the first one, which Keycloak knows, finishes it.
-@EnabledIfSystemProperty(named = "carrel.keycloak", matches = "http.*")
+@LongScenario("keycloak")
 @Needs({Thing.ROOT, Thing.CHROMIUM})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KeycloakTest {

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.tier.DefaultTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -58,6 +59,7 @@ class LinkTest {
     }
 
     @Test
+    @DefaultTier
     void a_page_survives_every_death_of_the_front() throws Exception {
         long seed = Long.getLong("carrel.seed", System.nanoTime());
         Random random = new Random(seed);

@@ -19,15 +19,15 @@ import java.util.concurrent.TimeUnit;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Networks, programs, clocks and disks misbehave under three machines. After each fault all sessions are the same
 /// processes, answer through every gateway, and have their files. Runs with `-Dcarrel.faults=true`, and prints what
 /// users met meanwhile.
-@EnabledIfSystemProperty(named = "carrel.faults", matches = "true")
+@LongScenario("machine-faults")
 @Needs({Thing.NAMESPACES, Thing.IPTABLES, Thing.FAKETIME, Thing.PERL, Thing.RSYNC})
 class MachineFaultsTest {
     /// of `u0`, `u1` and so on

@@ -22,13 +22,13 @@ import org.assertj.core.api.AutoCloseableSoftAssertions;
 import org.carrel.support.Chromium;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// One of three machines loses its power while users work there with their files in live Shiny pages, and returns
 /// after `-Dcarrel.away` minutes. `-Dcarrel.together` of the `-Dcarrel.users` click at the same time.
 /// `DeadMachineTest` and `HomesTest` are the short forms.
-@EnabledIfSystemProperty(named = "carrel.away", matches = "\\d+")
+@LongScenario("power-cut")
 @Needs({Thing.NAMESPACES, Thing.IPTABLES, Thing.R, Thing.RSYNC, Thing.CHROMIUM})
 class PowerCutTest {
     /// the next copy is about to be made: the worst moment for a cut

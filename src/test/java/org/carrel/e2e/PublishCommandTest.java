@@ -20,6 +20,7 @@ import org.carrel.cli.CommandEnvironment;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -131,6 +132,7 @@ class PublishCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void what_the_server_refuses_ends_with_its_reason() throws Exception {
         String directory = page("refused", "");
         byte[] noise = new byte[32 << 20];

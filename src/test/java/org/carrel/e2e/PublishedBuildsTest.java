@@ -12,14 +12,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.api.Json;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Builds that go an unusual way or pass a bound, against a repository on loopback.
 @Needs({Thing.ROOT, Thing.RMARKDOWN})
-@EnabledIfSystemProperty(named = "carrel.packages", matches = "true")
+@LongScenario("published-packages")
 class PublishedBuildsTest {
     private static final Map<String, byte[]> SERVED = new ConcurrentHashMap<>();
     private static HttpServer repository;

@@ -28,12 +28,12 @@ import org.carrel.support.LocalCran;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.carrel.support.TarGz;
+import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// What published apps promise to those who use them. In CI on one node with two open sessions; the long form has
 /// `-Dcarrel.nodes=3 -Dcarrel.sessions=20`.
@@ -149,7 +149,7 @@ class PublishedInUseTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "carrel.nodes", matches = "3")
+    @LongScenario("published-in-use")
     void hostile_archives_are_refused_and_leave_nothing() throws Exception {
         String app = ben.create("hostile");
         TarGz million = new TarGz();
@@ -177,7 +177,7 @@ class PublishedInUseTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "carrel.nodes", matches = "3")
+    @LongScenario("published-in-use")
     void a_machine_dies_in_a_deploy_and_the_client_is_told_the_truth() throws Exception {
         String app = ben.create("mortal");
         assertThat(ben.at(at(2)).publish(app, files("one")).error()).isEmpty();
@@ -217,7 +217,7 @@ class PublishedInUseTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "carrel.nodes", matches = "3")
+    @LongScenario("published-in-use")
     void a_backup_brings_back_versions_packages_and_secrets_without_the_repository() throws Exception {
         LocalCran cran = new LocalCran("praise");
         try (RunningCarrel alone = RunningCarrel.up("publishing: {users: [ben], cran: '" + cran.address() + "'}\n")) {

@@ -17,16 +17,16 @@ import org.carrel.api.Json;
 import org.carrel.support.Chromium;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Each kind of app is published to a Carrel that root has started, and opened in a browser: below a prefix, and on its
 /// own origin. `-Dcarrel.kinds=debian` takes those that Debian has all parts of. `all` also wants Quarto, and in
 /// `/opt/python/VERSION` a Python that has the other frameworks, with `-Dcarrel.python=VERSION`.
 @Needs({Thing.ROOT, Thing.RMARKDOWN, Thing.CHROMIUM})
-@EnabledIfSystemProperty(named = "carrel.kinds", matches = "debian|all")
+@LongScenario("published-kinds")
 class PublishedKindsTest {
     private static final String PYTHON = System.getProperty("carrel.python", "");
     private static final String SHINY_CHUNK = "```{r}\ntextOutput('sum')\n```\n\n";

@@ -9,12 +9,12 @@ import org.carrel.api.Json;
 import org.carrel.support.LocalCran;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Ten packages, one of them with C, are installed once for three machines. Prints how long each deploy took.
 @Needs({Thing.ROOT, Thing.R})
-@EnabledIfSystemProperty(named = "carrel.packages", matches = "true")
+@LongScenario("published-packages")
 class PublishedPackagesTest {
     private static final List<String> TEN = List.of(
             "assertthat",

@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 import org.carrel.support.Chromium;
 import org.carrel.support.ConsoleErrors;
 import org.carrel.support.Needs;
+import org.carrel.support.tier.DefaultTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real")
 @Tag("slow")
 @Needs({Needs.Thing.R, Needs.Thing.CHROMIUM})
+@DefaultTier
 class PublishedPageTest {
     /// longer than the header of a tar holds
     private static final String DATA = "Umsätze " + "x".repeat(60) + "/" + "y".repeat(60) + ".txt";

@@ -21,15 +21,16 @@ import org.carrel.support.Chromium;
 import org.carrel.support.LocalCran;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Real clients publish to three nodes, each request at another gateway. `src/test/publish/clients` installs them, each
+/// Real clients publish to three nodes, each request at another gateway. The scenario `publishing-clients` installs
+/// them, each
 /// in a folder of the directory `carrel.clients`, and runs this.
-@EnabledIfSystemProperty(named = "carrel.clients", matches = ".+")
+@LongScenario("publishing-clients")
 @Needs({Thing.R, Thing.RSCONNECT, Thing.HAPROXY, Thing.CHROMIUM})
 class PublishingClientsTest {
     private static final int SIZE_MIB = 16;

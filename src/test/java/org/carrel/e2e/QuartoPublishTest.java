@@ -9,12 +9,13 @@ import java.util.Map;
 import org.carrel.e2e.RunningCarrel.Said;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `quarto publish connect` at three nodes, each request at another gateway. `src/test/publish/clients` runs this.
-@EnabledIfSystemProperty(named = "carrel.clients", matches = ".+")
+/// `quarto publish connect` at three nodes, each request at another gateway. The scenario `publishing-clients` runs
+/// this.
+@LongScenario("publishing-clients")
 @Needs(Thing.HAPROXY)
 class QuartoPublishTest {
     /// conda's Quarto finds its parts by variables that its scripts set. It makes an app only at a terminal,

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.carrel.support.Chromium;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.tier.DefaultTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("slow")
 @Needs(Thing.CHROMIUM)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@DefaultTier
 class RStudioPageTest {
     private static final double SLOW = 60_000;
     private static final int LINES = 200;

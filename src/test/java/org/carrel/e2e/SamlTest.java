@@ -27,16 +27,16 @@ import org.carrel.support.FreePort;
 import org.carrel.support.KeycloakRealm;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// SAML as the guide has it: an Apache with `mod_auth_mellon` in front of Carrel, and a real Keycloak, which
-/// `src/test/oidc/keycloak` starts.
-@EnabledIfSystemProperty(named = "carrel.keycloak", matches = "http.*")
+/// the scenario `keycloak` starts.
+@LongScenario("keycloak")
 @Needs({Thing.ROOT, Thing.CHROMIUM, Thing.APACHE})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SamlTest {

@@ -12,13 +12,13 @@ import javax.imageio.ImageIO;
 import org.carrel.support.Chromium;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// The animated picture in the README, of the real program: a slider moves, Carrel is killed with -9, the page goes on.
 /// Not a test; makes it by `mvn test -Dtest=SurvivalPicture -Dcarrel.picture=docs/images/survival.gif`.
 @Needs({Thing.R, Thing.CHROMIUM})
-@EnabledIfSystemProperty(named = "carrel.picture", matches = ".+")
+@LongScenario("survival-picture")
 class SurvivalPicture {
     private static final int STEP_MILLIS = 350;
 

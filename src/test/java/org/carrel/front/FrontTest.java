@@ -20,6 +20,7 @@ import org.carrel.domain.app.FrontRules;
 import org.carrel.kind.Qap;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
+import org.carrel.support.tier.DefaultTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +67,7 @@ class FrontTest {
     }
 
     @Test
+    @DefaultTier
     void four_hundred_at_once_are_all_served_by_one_rserve_and_none_is_turned_away() throws Exception {
         FrontRules usual = RserveBench.rules();
         FrontRules wide =

@@ -18,15 +18,15 @@ import java.util.concurrent.Future;
 import org.carrel.domain.app.FrontRules;
 import org.carrel.kind.Qap;
 import org.carrel.support.Needs;
+import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// How long clients wait for an Rserve when three fronts lead to the same ones, beside one front that knows of all
 /// connections: the central queue. Both get the same clients at the same moments, each to Rserves of its own.
 /// `-Dcarrel.front.waits=600` measures for so many seconds; too long for every build, and short it says nothing.
 @Needs(Needs.Thing.RSERVE)
-@EnabledIfSystemProperty(named = "carrel.front.waits", matches = "\\d+")
+@LongScenario("rserve-queue")
 class FrontWaitsTest {
     private static final int RSERVES = 3;
     private static final int SEATS = 10;

@@ -22,6 +22,7 @@ import org.carrel.gateway.support.RawClient.Reply;
 import org.carrel.gateway.support.Stage;
 import org.carrel.port.Admission.Hindrance;
 import org.carrel.support.FreePort;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -240,6 +241,7 @@ class CarryTest {
     /// Of one of these lengths the kernel takes all but a little, which waits in the gateway for longer than a closed
     /// connection lingers.
     @Test
+    @Tag("slow")
     void a_connections_last_answer_waits_for_a_client_that_pauses() throws Exception {
         byte[] step = new byte[96 * 1024];
         int fewest = 33; // the kernel takes up to 4 MiB: `net.ipv4.tcp_wmem`

@@ -23,6 +23,7 @@ import org.carrel.support.PemFiles;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -93,11 +94,13 @@ class CostTest {
     }
 
     @Test
+    @Tag("slow")
     void a_request_allocates_little() throws IOException {
         assertThat(LoopMeter.allocated(TIMES, request())).isBetween(0L, MOST_BYTES_OF_A_REQUEST + forTls());
     }
 
     @Test
+    @Tag("slow")
     void an_echo_allocates_next_to_nothing() throws IOException {
         assertThat(LoopMeter.allocated(TIMES, message())).isBetween(0L, MOST_BYTES_OF_AN_ECHO + forTls());
     }

@@ -11,6 +11,7 @@ import org.carrel.gateway.support.RawClient;
 import org.carrel.gateway.support.Stage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The same, with the sessions on another node: whoever carries can't tell which.
@@ -27,6 +28,7 @@ class FarCarryTest extends CarryTest {
 
     /// As a node does that has just been started on a busy machine, or stands still for some seconds.
     @Test
+    @Tag("slow")
     void a_node_that_is_late_to_open_a_connection_is_asked_again_and_gets_the_request_once() throws IOException {
         AtomicBoolean first = new AtomicBoolean(true);
         CountDownLatch askedAgain = new CountDownLatch(1);

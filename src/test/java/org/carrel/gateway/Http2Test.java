@@ -66,6 +66,7 @@ import org.carrel.support.Trusting;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -527,6 +528,7 @@ class Http2Test {
     }
 
     @Test
+    @Tag("slow")
     void a_stream_that_gets_no_place_is_told_so_at_last() throws Exception {
         Duration minute = Duration.ofMinutes(1);
         Limits.Silences silences = new Limits.Silences(
@@ -552,6 +554,7 @@ class Http2Test {
     }
 
     @Test
+    @Tag("slow")
     void silence_ends_a_body_a_download_and_at_last_the_connection() throws Exception {
         connect(impatient(Duration.ofSeconds(1)));
         Stream download = get("/endless").withhold();

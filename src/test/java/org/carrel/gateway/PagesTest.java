@@ -18,6 +18,7 @@ import org.carrel.gateway.support.RawClient.Reply;
 import org.carrel.gateway.support.Stage;
 import org.carrel.http.Answer;
 import org.carrel.http.Feed;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Requests that our own handlers answer.
@@ -103,6 +104,7 @@ class PagesTest {
     }
 
     @Test
+    @Tag("slow")
     void who_sends_on_after_a_refusal_may_pause_as_in_any_body() throws Exception {
         try (Stage stage = new Stage()
                         .withPortal(

@@ -17,6 +17,7 @@ import org.carrel.gateway.support.RawClient.Reply;
 import org.carrel.gateway.support.Stage;
 import org.carrel.port.Admission.Hindrance;
 import org.carrel.support.FreePort;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Requests to a service go to its copies in turn.
@@ -133,6 +134,7 @@ class ServiceTrafficTest {
     }
 
     @Test
+    @Tag("slow")
     void a_copy_that_answers_nothing_or_nonsense_is_given_up() throws IOException {
         Limits.Silences usual = Limits.Silences.DEFAULT;
         Limits limits = new Limits(

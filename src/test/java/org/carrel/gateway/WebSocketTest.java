@@ -18,6 +18,7 @@ import org.carrel.gateway.support.RawClient.Reply;
 import org.carrel.gateway.support.Stage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class WebSocketTest {
@@ -210,6 +211,7 @@ class WebSocketTest {
     }
 
     @Test
+    @Tag("slow")
     void a_silent_client_is_pinged_and_closed_when_it_has_gone() throws IOException {
         Limits.Silences d = Limits.Silences.DEFAULT;
         Duration ping = Duration.ofMillis(1500);

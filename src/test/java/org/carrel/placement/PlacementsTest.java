@@ -30,6 +30,7 @@ import org.carrel.port.OtherNode;
 import org.carrel.port.Outlook;
 import org.carrel.port.SessionRequest;
 import org.carrel.support.Await;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PlacementsTest {
@@ -164,6 +165,7 @@ class PlacementsTest {
     }
 
     @Test
+    @Tag("slow")
     void a_silent_machine_that_may_have_the_session_is_waited_for_until_the_user_says_elsewhere() throws Exception {
         try (PlaceLab lab = new PlaceLab(10, 10)) {
             SessionRequest on2 =
@@ -186,6 +188,7 @@ class PlacementsTest {
 
     /// In a burst machines answer later than a start is usually waited for.
     @Test
+    @Tag("slow")
     void who_does_not_wait_is_refused_for_no_machine_that_is_up_and_only_late() throws Exception {
         try (PlaceLab lab = new PlaceLab(10, 10);
                 ExecutorService users = Executors.newVirtualThreadPerTaskExecutor()) {

@@ -12,6 +12,7 @@ import org.carrel.port.Pools.Wanted;
 import org.carrel.support.ec2.FakeEc2.Fate;
 import org.carrel.support.ec2.FakeEc2.Trouble;
 import org.carrel.support.ec2.FakeInstance;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The flow of the older pool service, on a fake EC2: see `FakeEc2` for what that is.
@@ -79,6 +80,7 @@ class ManagedPoolsTest {
 
     /// A manager dies in the middle of each step: nothing is lost, nothing is left over.
     @Test
+    @Tag("slow")
     void whoever_manages_next_finds_everything() throws Exception {
         try (PoolHouse house = PoolHouse.warm(1, 3)) {
             house.turn(); // it has just asked for a machine

@@ -63,6 +63,7 @@ import org.carrel.trust.Role;
 import org.carrel.trust.Trust;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -259,6 +260,7 @@ class SessionsElsewhereTest {
 
     /// A program's first handshake takes long on a busy machine, and a gateway serves when it has heard the others.
     @Test
+    @Tag("slow")
     void a_door_that_is_slow_with_its_handshake_is_tried_again_before_it_counts_as_asked() throws Exception {
         try (ServerSocketChannel slow = ServerSocketChannel.open()) {
             slow.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))

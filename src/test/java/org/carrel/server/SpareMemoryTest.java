@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.carrel.support.ProgramJar;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SpareMemoryTest {
@@ -18,6 +19,7 @@ class SpareMemoryTest {
 
     /// A list of people that is exported every hour would take gigabytes within weeks: that much is 500 MB of garbage.
     @Test
+    @Tag("slow")
     void fifty_changes_of_a_large_file_leave_the_heap_where_it_was() throws Exception {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// A realm of a real Keycloak, which `src/test/oidc/keycloak` starts: one test's own, until it is closed.
+/// A realm of a real Keycloak, which the scenario `keycloak` starts: one test's own, until it is closed.
 public final class KeycloakRealm implements AutoCloseable {
     public static final String SECRET = "s3cret";
 

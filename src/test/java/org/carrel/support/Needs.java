@@ -8,9 +8,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// A test that needs something real. Without it the test is skipped and says so; with `-Dcarrel.require=all`, as CI
-/// runs, it fails instead: nothing is silently left out. It is tagged `real` by this, so that `./carrel test --quick`
-/// leaves it out.
+/// A test that needs another program or a privilege. If that is missing, the test is skipped with the reason, or fails
+/// with `./carrel test --require-all`. The annotation also tags the test `real`, which puts it into the full tier.
 @Tag("real")
 @Inherited
 @Target({ElementType.TYPE, ElementType.METHOD})
@@ -20,57 +19,42 @@ public @interface Needs {
     Thing[] value();
 
     enum Thing {
-        /// R with the package shiny
-        R,
-        /// R with the package rmarkdown, and pandoc
-        RMARKDOWN,
-        /// jupyter-notebook with the R kernel
-        JUPYTER,
-        /// R with the package Rserve
-        RSERVE,
-        /// R with the package rsconnect
-        RSCONNECT,
-        /// R with the package RSclient
-        RSCLIENT,
-        /// Perl with Statistics::R::IO
-        PERL_RSERVE,
-        /// to be root
-        ROOT,
-        /// root that may make network namespaces
-        NAMESPACES,
-        /// the same, and /dev/fuse, for a disk that hangs
-        FUSE,
-        /// control groups that limit memory and that this user may write
-        CGROUPS,
-        /// systemd and systemd-analyze; it needn't run the machine
-        SYSTEMD,
-        /// root, systemd with its bus, and the kernel of user-mode-linux to boot it
-        BOOT,
-        /// to lose packets in a namespace
-        IPTABLES,
-        /// libfaketime, to set one program's clock
-        FAKETIME,
-        NGINX,
-        /// its program, of any way to install it
-        APACHE,
-        HAPROXY,
-        PERL,
-        PYTHON,
-        /// with the Python that Debian packages it for
-        DJANGO,
-        GIT,
-        /// dropbear and ssh
-        SSH_SERVER,
-        RSYNC,
-        STRACE,
-        /// its programs, of any version; its service needn't run
-        POSTGRES,
-        /// OpenLDAP's server; its service needn't run
-        SLAPD,
-        /// root, and a Docker Engine to be started: dockerd, its client, a registry and a static busybox
-        DOCKER,
-        CHROMIUM,
-        /// Node, and npm with a registry
-        NPM
+        R("R with the shiny package"),
+        RMARKDOWN("R with the rmarkdown package, and pandoc"),
+        JUPYTER("jupyter-notebook with the R kernel"),
+        RSERVE("R with the Rserve package"),
+        RSCONNECT("R with the rsconnect package"),
+        RSCLIENT("R with the RSclient package"),
+        PERL_RSERVE("Perl with Statistics::R::IO"),
+        ROOT("root"),
+        NAMESPACES("permission to create network namespaces"),
+        FUSE("/dev/fuse and permission to create namespaces"),
+        CGROUPS("writable control groups with memory limits"),
+        SYSTEMD("systemd and systemd-analyze (installed, not running)"),
+        BOOT("root, systemd, D-Bus and user-mode-linux"),
+        IPTABLES("iptables"),
+        FAKETIME("libfaketime"),
+        NGINX("nginx"),
+        APACHE("Apache"),
+        HAPROXY("HAProxy"),
+        PERL("Perl"),
+        PYTHON("Python"),
+        DJANGO("Debian's Django package"),
+        GIT("Git"),
+        SSH_SERVER("dropbear and ssh"),
+        RSYNC("rsync"),
+        STRACE("strace"),
+        POSTGRES("the PostgreSQL server programs"),
+        SLAPD("the OpenLDAP server"),
+        DOCKER("root, dockerd, docker-registry and a static busybox"),
+        CHROMIUM("Chromium"),
+        NPM("Node.js and npm");
+
+        /// Completes the sentence "The test requires …".
+        final String description;
+
+        Thing(String description) {
+            this.description = description;
+        }
     }
 }

@@ -18,12 +18,11 @@ final class NeedsCondition implements ExecutionCondition {
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
         var needs = AnnotationSupport.findAnnotation(context.getElement(), Needs.class);
         if (needs.isEmpty()) return ConditionEvaluationResult.enabled("needs nothing");
-        List<Thing> missing = new ArrayList<>();
-        for (Thing thing : needs.get().value()) if (!isHere(thing)) missing.add(thing);
+        List<String> missing = new ArrayList<>();
+        for (Thing thing : needs.get().value()) if (!isHere(thing)) missing.add(thing.description);
         if (missing.isEmpty()) return ConditionEvaluationResult.enabled("everything is here");
-        String message = "this machine lacks " + missing + " (see CONTRIBUTING.md)";
+        String message = "requires " + String.join(" and ", missing);
         if ("all".equals(System.getProperty("carrel.require"))) throw new AssertionError(message);
-        System.err.println("SKIPPED " + context.getDisplayName() + ": " + message);
         return ConditionEvaluationResult.disabled(message);
     }
 

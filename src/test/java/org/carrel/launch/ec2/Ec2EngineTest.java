@@ -29,6 +29,7 @@ import org.carrel.support.ec2.FakeEc2.Trouble;
 import org.carrel.support.ec2.FakeInstance;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -146,6 +147,7 @@ class Ec2EngineTest {
     }
 
     @Test
+    @Tag("slow")
     void a_profile_may_name_a_role_and_is_told_what_it_lacks() throws Exception {
         String endpoint = ec2.endpoint().toString();
         Path profiles = Files.writeString(directory.resolve("config"), """

@@ -1,0 +1,14 @@
+package org.carrel.support.tier;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.junit.jupiter.api.Tag;
+
+/// Adds a test to `./carrel test` although it is tagged `real`, `browser` or `slow`. Such tests otherwise run only in
+/// the full tier. Use it for one test of each main path through the product, because the tier has a time budget.
+@Tag("default")
+@Target({ElementType.TYPE, ElementType.METHOD})
+@Retention(RetentionPolicy.RUNTIME)
+public @interface DefaultTier {}

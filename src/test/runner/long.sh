@@ -1,0 +1,124 @@
+# shellcheck shell=sh disable=SC2154,SC2034  # the files of this directory share their variables
+# Lists and runs the long scenarios, and provides what they need.
+
+# shellcheck source=src/test/runner/scenarios.sh
+. "$ROOT/src/test/runner/scenarios.sh"
+
+KEYCLOAK_VERSION=26.4.0
+KEYCLOAK_START_SECONDS=300
+
+list_scenarios() {
+    echo 'Run a scenario with: ./carrel test --long NAME [--small] [KEY=VALUE]...'
+    echo
+    awk '/^scenario_[a-z0-9_]+\(\)/ {
+            name = substr($1, 10, length($1) - 11); gsub(/_/, "-", name)
+            printf "  %-22s %s\n", name, substr(previous, 3)
+        }
+        { previous = $0 }' "$ROOT/src/test/runner/scenarios.sh"
+}
+
+run_scenario() { # $1: name
+    scenario=$1
+    function=scenario_$(printf %s "$scenario" | tr - _)
+    if [ "$(command -v "$function")" != "$function" ]; then
+        die "there is no long scenario named \"$scenario\"; ./carrel test --long lists them"
+    fi
+    require_all=yes
+    repeat_arguments="--long $scenario${small:+ --small}$(printf %s "$parameters" | sed 's/-Dcarrel\.//g')"
+    # Downloads and test systems are kept for the next run. Session users must be able to read those of root.
+    if is_root; then CACHE=${CARREL_TEST_CACHE:-/var/cache/carrel-tests}; else CACHE=${CARREL_TEST_CACHE:-$TARGET/cache}; fi
+    mkdir -p "$CACHE"
+    need_packages_of full
+    start_run
+    "$function"
+    show_figures
+    finish_run
+}
+
+size() { if [ -z "$small" ]; then echo "$1"; else echo "$2"; fi; } # $1: the full size, $2: the smallest
+
+# Runs test classes one after the other.
+junit() { # $1: classes, separated by commas; then KEY=VALUE for the system properties `carrel.KEY`
+    classes=$1
+    shift
+    for property; do
+        set -- "$@" "-Dcarrel.$property"
+        shift
+    done
+    run_maven "-Dtest=$classes" -Dsurefire.tags= -Dtest.jvms=1 "-Dcarrel.scenario=$scenario" "$@" test
+}
+
+# Runs a script as one test.
+script() {
+    log=$RESULTS/${1##*/}.log
+    say "running $1; its output goes to ${log#"$ROOT"/}"
+    if "$@" >"$log" 2>&1 </dev/null; then outcome=passed; else outcome=failed; fi
+    tail -n "$MAX_LOG_LINES" "$log" >"$RESULTS/last-lines.txt"
+    printf '%s\t%s\t-\tlast-lines.txt\n' "$outcome" "${1##*/}" >>"$RESULTS/results.tsv"
+}
+
+need_root() { is_root || die "the scenario $scenario must be run as root"; }
+
+# Builds a released commit, and sets `older` to its directory.
+need_release() { # $1: commit
+    older=$CACHE/release-$1
+    if [ ! -d "$older" ]; then
+        git cat-file -e "$1^{commit}" 2>/dev/null || die "the scenario $scenario needs commit $1; run git fetch --unshallow"
+        mkdir -p "$older.new"
+        git archive "$1" | tar -x -C "$older.new"
+        mv "$older.new" "$older"
+    fi
+    "$older/carrel" build
+}
+
+# The release to upgrade from. The variable CARREL_TEST_RELEASE selects another one.
+LAST_RELEASE=${CARREL_TEST_RELEASE:-c597d6f5}
+
+need_parameter() { # $1: key, $2: what to supply
+    case $parameters in *" -Dcarrel.$1="*) return 0 ;; esac
+    die "the scenario $scenario needs the parameter $1=..., which is $2"
+}
+
+need_conda() { # $1: directory in the cache; then packages of conda-forge
+    environment=$CACHE/$1
+    shift
+    [ ! -d "$environment" ] || return 0
+    have micromamba || die "the scenario $scenario installs $* from conda-forge; install micromamba first"
+    with_progress "installing $* from conda-forge" "$RESULTS/conda.log" \
+        micromamba create -y -q -p "$environment" --override-channels -c conda-forge "$@"
+}
+
+need_dist() {
+    need_root
+    need_packages debootstrap
+    "$ROOT/carrel" dist
+}
+
+# Starts Keycloak from Maven Central, sets `keycloak_url`, and stops it when the run ends.
+start_keycloak() {
+    keycloak_home=$CACHE/keycloak-$KEYCLOAK_VERSION keycloak_url=http://localhost:18080
+    [ -d "$keycloak_home" ] || with_progress 'downloading Keycloak' "$RESULTS/keycloak.log" mvn -B -ntp dependency:unpack \
+        "-Dartifact=org.keycloak:keycloak-quarkus-dist:$KEYCLOAK_VERSION:zip" "-DoutputDirectory=$CACHE" \
+        -Dmdep.overWriteReleases=true
+    # Its script starts a JVM and waits for it, so both get a process group that can be stopped as a whole.
+    KC_BOOTSTRAP_ADMIN_USERNAME=root KC_BOOTSTRAP_ADMIN_PASSWORD=root setsid sh "$keycloak_home/bin/kc.sh" start-dev \
+        --http-host=127.0.0.1 "--http-port=${keycloak_url##*:}" --http-management-port=19000 >"$RESULTS/keycloak.log" 2>&1 &
+    keycloak=$!
+    trap 'kill -TERM "-$keycloak" 2>/dev/null' EXIT
+    say 'waiting for Keycloak; its first start takes about two minutes'
+    waited=0
+    until curl -sf "$keycloak_url/realms/master" >/dev/null; do
+        if [ $((waited += 1)) -gt "$KEYCLOAK_START_SECONDS" ] || ! kill -0 "$keycloak" 2>/dev/null; then
+            show_log 'Keycloak did not start' "$RESULTS/keycloak.log"
+            exit 1
+        fi
+        sleep 1
+    done
+}
+
+# Scenarios that measure something print their figures to the class log.
+show_figures() {
+    for log in "$CLASS_LOGS"/*-output.txt; do
+        [ ! -s "$log" ] || say "output and figures: ${log#"$ROOT"/}"
+    done
+}

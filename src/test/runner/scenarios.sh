@@ -1,0 +1,173 @@
+# shellcheck shell=sh disable=SC2154  # long.sh sets the variables
+# The long scenarios. Each is a function `scenario_NAME` below a one-line comment, which `./carrel test --long` lists.
+# A test class or method that runs only in a scenario names it with @LongScenario; TiersTest checks both directions.
+# The functions used here are in long.sh. `size FULL SMALLEST` chooses by the option --small.
+
+# ---- Sessions survive
+
+# Kill Carrel 105 times while a Shiny page is in use.
+scenario_shiny_kills() { junit LinkTest "rounds=$(size 105 3)"; }
+
+# Kill Carrel with 20 open sessions, and at every step of a session start.
+scenario_crashes() {
+    junit CrashTest "rounds=$(size 20 1)" "sessions=$(size 20 2)"
+    junit StartStepsTest "rounds=$(size 5 1)"
+}
+
+# Upgrade 20 times under 50 open pages and steady traffic.
+scenario_upgrades() { junit UpgradePagesTest,HotRestartTest "pages=$(size 50 2)" "rounds=$(size 20 1)"; }
+
+# Upgrade each of three nodes five times while their sessions are in use.
+scenario_rolling_upgrade() { junit RollingUpgradeTest nodes=3 "rounds=$(size 5 1)"; }
+
+# Upgrade three nodes from the last release under open pages.
+scenario_upgrade_from_release() { need_release "$LAST_RELEASE" && junit ClusterInUseTest "from=$older"; }
+
+# Upgrade one node from the last release, roll it back, and upgrade it again.
+scenario_downgrade() { need_release "$LAST_RELEASE" && junit BackAndForthTest "from=$older"; }
+
+# Reload, restart and kill the service on a booted Linux, with and without PAM sessions.
+scenario_booted_service() {
+    junit BootedMachineTest ends=true
+    junit BootedMachineTest pam=true
+}
+
+# ---- Machines and networks fail
+
+# Drop a browser's packets for a minute.
+scenario_network_outage() { junit NetworkBlipTest "blip=$(size 60 20)"; }
+
+# Start nodes at the same time, kill and pause them, and partition the network.
+scenario_membership() {
+    junit ColdStartModelTest "rounds=$(size 1000 60)"
+    junit ColdStartTest "rounds=$(size 10 1)"
+    junit MembershipTest,PartitionTest "rounds=$(size 6 1)" "cut=$(size 60 15)"
+}
+
+# Cut the power of a node with 20 users, and bring it back an hour later.
+scenario_power_cut() { junit PowerCutTest "away=$(size 60 1)" "users=$(size 20 2)"; }
+
+# Lose packets, freeze and kill nodes, move clocks and damage records on three nodes.
+scenario_machine_faults() { junit MachineFaultsTest ${small:+rounds=1}; }
+
+# Restore a backup on three emptied nodes.
+scenario_cluster_restore() { junit ClusterInUseTest; }
+
+# Simulate 500 hours of clusters and 50,000 pools, with new seeds on every run.
+scenario_simulation() {
+    junit SimulatorTest,PoolSimulatorTest "sim.first=$(date +%s)" "sim.hours=$(size 500 1)" "sim.pools=$(size 50000 50)"
+}
+
+# Find the first simulator seed that detects each planted bug.
+scenario_planted_bugs() { need_packages patch && script src/test/sim/mutants/run ${small:+turn}; }
+
+# ---- Load
+
+# Start Shiny sessions for a class of 60 on three nodes.
+scenario_class_start() { junit ClusterInUseTest "class=$(size 60 12)"; }
+
+# Start 500 sessions at once, then add 2,000 sign-ins and 5,000 tokens, and kill Carrel.
+scenario_start_burst() { junit StartBurstTest "starts=$(size 500 10)" "apps=$(size 400 0)" "crowd=$(size true false)"; }
+
+# Start 300 sessions at once through four gateways on six nodes.
+scenario_cluster_burst() {
+    junit BurstOfPrograms "begins=$(size 300 60)" "machines=$(size 6 3)" "gateways=$(size 4 2)"
+}
+
+# Give 60 anonymous visitors a session each, and check that nothing is left behind.
+scenario_visitors() { junit VisitorsTest "visitors=$(size 60 30)"; }
+
+# Open 10,000 connections whose clients vanish, and check that nothing leaks.
+scenario_vanishing_clients() { junit VanishTest "vanish=$(size 10000 1000)"; }
+
+# Send hundreds of megabytes and 10,000 connections through the Rserve front.
+scenario_rserve_clients() { junit FrontClientsTest "doubles=$(size 40000000 4000000)" "connections=$(size 10000 300)"; }
+
+# Compare the waiting time at three Rserve fronts with one central queue.
+scenario_rserve_queue() { junit FrontWaitsTest "front.waits=$(size 600 60)"; }
+
+# Check the usage ledger against 12 simulated months and a real run of ten minutes.
+scenario_ledger() { junit LedgerMonthTest,LedgerRunTest "months=$(size 12 1)" "seconds=$(size 600 40)"; }
+
+# Measure what a node costs when its work grows tenfold. growth=pages,cluster selects rows.
+scenario_growth() { junit GrowthTest "growth=$(size all pages)"; }
+
+# Measure 30 forked Shiny sessions beside ordinary ones.
+scenario_forks() { junit ForkTest "sessions=$(size 30 3)"; }
+
+# Measure 50 clicks on an app with warm sessions. start=fork or start=container changes the app.
+scenario_warm_sessions() { junit WarmClicksTest "clicks=$(size 50 2)"; }
+
+# ---- Real servers and clients
+
+# Sign in through Keycloak: by OpenID Connect, by SAML and as a broker.
+scenario_keycloak() {
+    need_root
+    need_packages libapache2-mod-auth-mellon
+    start_keycloak
+    junit KeycloakTest,KeycloakClockTest,KeycloakBrokerTest,SamlTest "keycloak=$keycloak_url"
+}
+
+# Sign in against Samba as an Active Directory server.
+scenario_active_directory() {
+    need_root
+    need_packages samba samba-ad-provision samba-dsdb-modules samba-vfs-modules
+    junit ActiveDirectoryTest
+}
+
+# Compare a real RStudio Server with its test double. Supply rstudio=PATH_OF_RSERVER.
+scenario_rstudio() {
+    need_parameter rstudio 'the path of rserver. Install RStudio Server from Posit first; no package registry has it'
+    junit RStudioContractTest,RStudioInUseTest,RStudioTest "numbers=$(size 250000000 1000000)"
+}
+
+# Start JupyterLab from conda-forge with a kernel.
+scenario_jupyterlab() { need_conda jupyterlab jupyterlab && junit RealWorkloadsTest "jupyter=$CACHE/jupyterlab/bin/jupyter-lab"; }
+
+# Test the reconnection of Shiny pages with the Shiny of other Debian releases.
+scenario_shiny_versions() {
+    need_root
+    need_packages debootstrap
+    run_maven test-compile
+    script src/test/link/matrix "$CACHE/shiny-versions" ${small:+trixie}
+}
+
+# Build the image in images/r-shiny and run a Shiny app in it.
+scenario_container_image() { need_packages debootstrap && junit ContainersTest images=true; }
+
+# ---- Publishing
+
+# Publish to three nodes with rsconnect, rsconnect-python and Quarto.
+scenario_publishing_clients() {
+    need_packages python3-flask
+    need_conda clients/r r-rsconnect
+    need_conda clients/py rsconnect-python
+    need_conda clients/quarto quarto
+    junit PublishingClientsTest,QuartoPublishTest "clients=$CACHE/clients"
+}
+
+# Publish each kind of app and open it. kinds=all python=VERSION adds those that Debian lacks.
+scenario_published_kinds() {
+    need_packages r-cran-plumber python3-flask python3-fastapi python3-uvicorn python3-pip
+    junit PublishedKindsTest kinds=debian
+}
+
+# Install the packages of published apps on three nodes, and test the limits of builds.
+scenario_published_packages() {
+    need_packages r-base-dev python3-flask python3-pip
+    junit PublishedPackagesTest,PublishedBuildsTest
+}
+
+# Deploy versions under 20 open pages on three nodes, while a node fails.
+scenario_published_in_use() { junit PublishedInUseTest nodes=3 "sessions=$(size 20 2)"; }
+
+# ---- The release
+
+# Install, upgrade and purge the package on fresh Debian 12 and 13.
+scenario_package() { need_dist && script src/test/package/run "$CACHE/debian" ${small:+bookworm}; }
+
+# Run the commands of docs/guide/tutorial.md on a fresh Debian 12.
+scenario_tutorial() { need_dist && script src/test/package/tutorial "$CACHE/debian"; }
+
+# Record the animation docs/images/survival.gif.
+scenario_survival_picture() { junit SurvivalPicture picture=docs/images/survival.gif; }
