@@ -104,8 +104,8 @@ public final class CookieKeys {
                 key = in.readNBytes(BYTES_MOST + 1);
             }
             if (key.length < SecureCookie.KEY_LEAST || key.length > BYTES_MOST)
-                throw new IOException(path + " is not a valid RStudio Server key: its size in bytes must be "
-                        + SecureCookie.KEY_LEAST + " to " + BYTES_MOST + ", not " + key.length);
+                throw new IOException(path + " is not a valid RStudio Server key: its size must be "
+                        + SecureCookie.KEY_LEAST + " to " + BYTES_MOST + " bytes, not " + key.length);
             return counted(path, key);
         } catch (NoSuchFileException gone) {
             throw new IOException("file not found: " + path, gone);

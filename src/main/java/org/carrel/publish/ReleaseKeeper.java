@@ -198,12 +198,11 @@ public final class ReleaseKeeper implements Troubles, AutoCloseable {
         return new TreeMap<>(lacking)
                 .entrySet().stream()
                         .limit(MOST)
-                        .map(
-                                it -> new Trouble(
-                                        "source",
-                                        "the published app " + it.getKey() + " cannot run on this node: "
-                                                + it.getValue(),
-                                        "the app still runs on nodes that meet its requirements; this node retries automatically"))
+                        .map(it -> new Trouble(
+                                "source",
+                                "the published app " + it.getKey() + " cannot run on this node: " + it.getValue(),
+                                "the app still runs on nodes that meet its requirements;"
+                                        + " this node retries automatically"))
                         .toList();
     }
 
