@@ -1,6 +1,8 @@
 package org.carrel.config;
 
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -105,7 +107,8 @@ public final class Check {
                             .isPresent())
                         more.error(
                                 SourcePosition.of(configuration.name()),
-                                "apps." + app.id() + ".tls-port requires a certificate; add tls: {certificate: …, key: …}");
+                                "apps." + app.id()
+                                        + ".tls-port requires a certificate; add tls: {certificate: …, key: …}");
             for (App app : apps)
                 looks.obstacle(app)
                         .filter(why -> app.source().isEmpty()) // its files aren't here yet
@@ -147,18 +150,20 @@ public final class Check {
         if (!Files.exists(file)) {
             findings.error(
                     sourcePosition,
-                    "the users file does not exist; create an empty file with `install -m 640 /dev/null " + file + "`, start Carrel, and then add users with `carrel user add NAME`");
+                    "the users file does not exist; create an empty file with `install -m 640 /dev/null " + file
+                            + "`, start Carrel, and then add users with `carrel user add NAME`");
             return;
         }
         People people = looks.users(file);
         tell(file, people.faults(), findings);
         if (people.faults().stream().anyMatch(fault -> fault.line() == 0)) return;
-        if (people.all().isEmpty())
-            findings.warning(
-                    sourcePosition,
-                    "there are no users yet, so only users of an identity provider can sign in;"
- + " add a user with: carrel user add NAME");
-        else {
+        if (people.all().isEmpty()) {
+            if (isRegistryEmpty(settings))
+                findings.warning(
+                        sourcePosition,
+                        "there are no users yet, so only users of an identity provider can sign in;"
+                                + " add a user with: carrel user add NAME");
+        } else {
             for (App app : apps)
                 if (!app.service().map(Service::anonymous).orElse(false))
                     audience(app.id(), app.audience(), people.all(), sourcePosition, findings);
@@ -171,8 +176,19 @@ public final class Check {
             else
                 findings.warning(
                         sourcePosition,
-                        closed.sentence() + "; Carrel fixes this each time it starts, but until then a" + " running Carrel does not see changes to the users file");
+                        closed.sentence() + "; Carrel fixes this each time it starts, but until then a"
+                                + " running Carrel does not see changes to the users file");
         });
+    }
+
+    /// Users added with `carrel user add` are stored in the user registry. A registry that only root can read may
+    /// contain users, so it does not count as empty.
+    private static boolean isRegistryEmpty(Settings settings) {
+        try {
+            return Files.size(settings.stateDirectory().resolve("auth/register")) == 0;
+        } catch (IOException unreadable) {
+            return unreadable instanceof NoSuchFileException;
+        }
     }
 
     /// A group in other letters, or with a slip, keeps everybody out without a word.
@@ -190,7 +206,8 @@ public final class Check {
                 .toList();
         findings.warning(
                 sourcePosition,
-                "apps." + app + " is restricted to " + String.join(", ", named) + ", but nobody in the users file matches; unless other users match, only administrators can start the app");
+                "apps." + app + " is restricted to " + String.join(", ", named)
+                        + ", but nobody in the users file matches; unless other users match, only administrators can start the app");
     }
 
     /// Its servers may only be away for a while, so nothing here is an error.
@@ -224,8 +241,7 @@ public final class Check {
             if (fault.line() == 0) findings.error(SourcePosition.of(file.toString()), fault.what());
             else
                 findings.warning(
-                        new SourcePosition(file.toString(), fault.line(), 1),
-                        fault.what() + "; this line is ignored");
+                        new SourcePosition(file.toString(), fault.line(), 1), fault.what() + "; this line is ignored");
         }
     }
 
@@ -240,7 +256,8 @@ public final class Check {
             if (Instant.now().plus(SOON).isAfter(ends))
                 findings.warning(
                         SourcePosition.of(tls.certificate().toString()),
-                        "the certificate expires at " + ends + "; renew it, and Carrel loads the new certificate without a restart");
+                        "the certificate expires at " + ends
+                                + "; renew it, and Carrel loads the new certificate without a restart");
         } catch (ServerKey.UnusableException unusable) {
             findings.error(SourcePosition.of(unusable.file().toString()), unusable.why());
         }
@@ -284,8 +301,8 @@ public final class Check {
                 + pools(settings)
                 + settings.faces()
                         .maat()
-                        .map(maat -> "\n  serves Maât load balancers on " + maat.listen() + ", counting processes named "
-                                + maat.process())
+                        .map(maat -> "\n  serves Maât load balancers on " + maat.listen()
+                                + ", counting processes named " + maat.process())
                         .orElse("")
                 + (settings.faces().shinyProxy() ? "\n  ShinyProxy compatibility is enabled" : "")
                 + "\n  audit log: " + settings.stateDirectory().resolve("audit/audit.jsonl") + "\n";
@@ -314,7 +331,8 @@ public final class Check {
 
     private static String groups(Settings settings) {
         if (settings.groups().rules().isEmpty()) return "";
-        return "\n  group limits (a user gets the most generous limit among" + " their groups, and the app's limits also apply):\n"
+        return "\n  group limits (a user gets the most generous limit among"
+                + " their groups, and the app's limits also apply):\n"
                 + settings.groups().rules().entrySet().stream()
                         .sorted(Map.Entry.comparingByKey())
                         .map(group -> "    " + group.getKey() + ": " + words(group.getValue()))

@@ -6,11 +6,15 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.auth.file.UsersFile;
+import org.carrel.auth.register.NamesElsewhere;
+import org.carrel.auth.register.UserDesk;
+import org.carrel.auth.register.UserRegister;
 import org.carrel.cluster.PeersFile;
 import org.carrel.config.Check.Contents;
 import org.carrel.config.Check.Fault;
@@ -20,6 +24,7 @@ import org.carrel.domain.user.AccountRule;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
+import org.carrel.server.Launchers;
 import org.carrel.trust.Reader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -129,11 +134,11 @@ class CheckTest {
         assertThat(outcome.exit()).isZero();
         assertThat(text(outcome)).isEqualTo("""
                 carrel.yaml: 0 errors, 0 warnings
-                  listens at 127.0.0.1:8080
-                  each session on its own origin below *.localhost
-                  node n1 gives 7372M of memory and 4.0 cores to at most 100 sessions
+                  listens on 127.0.0.1:8080
+                  each session has its own origin under *.localhost
+                  node n1 provides 7372M of memory and 4.0 cores for at most 100 sessions
                   apps: tool (web)
-                  who did what is written to state/audit/audit.jsonl
+                  audit log: state/audit/audit.jsonl
                 """);
     }
 
@@ -142,14 +147,14 @@ class CheckTest {
         new Written(directory).file(directory.resolve("users"), "");
         assertThat(text(check("sign-in: {providers: {lab: {kind: header, from: 127.0.0.1}}}")))
                 .contains(
-                        "believes 127.0.0.1/32 who people are, by sign-in.providers.lab;",
+                        "trusts the proxies at 127.0.0.1/32 to identify users for sign-in.providers.lab;",
                         "    proxy_set_header X-Remote-User $remote_user;\n    proxy_set_header X-Remote-Groups \"\";\n");
     }
 
     @Test
     void a_member_of_a_cluster_that_cannot_copy_homes_is_warned_of() throws IOException {
         new Written(directory).file(directory.resolve("users"), "");
-        String warning = "warning: users' files aren't copied to a second machine: rsync is missing";
+        String warning = "warning: home directories are not replicated to a second node: rsync is missing";
         assertThat(text(check(""))).as("alone").doesNotContain(warning);
         Files.createDirectory(directory.resolve("key"));
         assertThat(text(check(""))).contains(warning);
@@ -175,7 +180,7 @@ class CheckTest {
         new Written(directory).file(directory.resolve("users"), "");
         Outcome outcome = check("sign-in: {providers: {lab: {kind: ldap, servers: [\"ldaps://x\"], base: dc=x}}}\n");
         assertThat(outcome.exit()).isZero();
-        assertThat(text(outcome)).contains("warning: nobody can sign in by sign-in.providers.lab: no answer");
+        assertThat(text(outcome)).contains("warning: users cannot sign in with sign-in.providers.lab: no answer");
     }
 
     @Test
@@ -185,16 +190,16 @@ class CheckTest {
                 "hosts: [r.lab.example]\ntrusted-proxies: [127.0.0.1]\nsign-in: {providers: {uni: {kind: oidc, issuer: \"https://login.lab.example\", client-id: x}}}\n");
         assertThat(text(outcome))
                 .contains("redirect URI: https://r.lab.example/sign-in/uni/callback")
-                .contains("after the sign-out: https://r.lab.example/sign-out")
-                .contains("with the session's id: https://r.lab.example/sign-out/uni");
+                .contains("post-logout redirect URI: https://r.lab.example/sign-out")
+                .contains("(session ID required): https://r.lab.example/sign-out/uni");
     }
 
     @Test
     void a_machine_that_cannot_limit_sessions_is_warned_of() {
         new Written(directory).file(directory.resolve("users"), "");
-        unlimited = Optional.of("the kernel can't");
+        unlimited = Optional.of("the kernel cannot");
         assertThat(text(check("")))
-                .contains("warning: sessions can't be held to their `memory` here: the kernel can't")
+                .contains("warning: memory limits for sessions cannot be enforced on this node: the kernel cannot")
                 .contains("0 errors, 1 warning");
     }
 
@@ -205,14 +210,15 @@ class CheckTest {
         assertThat(outcome.exit()).isZero();
         assertThat(text(outcome))
                 .contains("carrel.yaml:1:31: warning: apps.a.path is not a directory: nowhere")
-                .contains("warning: apps.a can't be started here: R is not installed");
+                .contains("warning: apps.a cannot be started on this node: R is not installed");
     }
 
     @Test
     void without_a_users_file_beside_the_settings_nothing_would_start() {
         Outcome outcome = check("log: plain\n");
         assertThat(outcome.exit()).isEqualTo(1);
-        assertThat(text(outcome)).contains("users: error: there is no users file, so nobody could sign in");
+        assertThat(text(outcome))
+                .contains("users: error: the users file does not exist; create an empty file", "carrel user add NAME");
     }
 
     @Test
@@ -221,7 +227,7 @@ class CheckTest {
         Outcome outcome = check("log: plain\n");
         assertThat(outcome.exit()).isZero();
         assertThat(text(outcome))
-                .contains("users:1:1: warning: ", "; the line doesn't count\n")
+                .contains("users:1:1: warning: ", "; this line is ignored\n")
                 .contains("0 errors, 1 warning")
                 .doesNotContain("secret");
     }
@@ -231,7 +237,7 @@ class CheckTest {
         Files.write(directory.resolve("users"), new byte[] {(byte) 0xff});
         Outcome outcome = check("log: plain\n");
         assertThat(outcome.exit()).isEqualTo(1);
-        assertThat(text(outcome)).contains("users: error: can't be read: ");
+        assertThat(text(outcome)).contains("users: error: could not read the users file: ");
     }
 
     @Test
@@ -249,7 +255,20 @@ class CheckTest {
         Outcome outcome = check("log: plain\n");
         assertThat(outcome.exit()).isZero();
         assertThat(text(outcome))
-                .contains("users: warning: names no user, so only people can sign in whom a provider knows");
+                .contains("users: warning: there are no users yet, so only users of an identity provider can sign in");
+    }
+
+    @Test
+    void an_empty_users_file_is_fine_once_a_user_was_added() throws Exception {
+        new Written(directory).file(directory.resolve("users"), "");
+        users = List.of();
+        Path auth = Files.createDirectories(Launchers.authDirectory(new Written(directory).settings()));
+        try (UserRegister register = UserRegister.open(auth, InstantSource.system())) {
+            assertThat(text(check("log: plain\n"))).contains("there are no users yet");
+            new UserDesk(register, _ -> Optional.empty(), NamesElsewhere.NONE, Set.of(), InstantSource.system())
+                    .add(new UserId("ada"), Optional.empty(), Set.of("admin"));
+        }
+        assertThat(text(check("log: plain\n"))).startsWith("carrel.yaml: 0 errors, 0 warnings\n");
     }
 
     @Test
@@ -267,15 +286,16 @@ class CheckTest {
         Reader.Obstacle obstacle = new Reader.Obstacle(false, "may not be read: chgrp");
         closed = Map.of("users", obstacle, "carrel.yaml", obstacle);
         assertThat(text(check("log: plain\n")))
-                .contains("users: warning: may not be read: chgrp; each start of Carrel does that, but one that runs")
                 .contains(
-                        "carrel.yaml: warning: may not be read: chgrp; as it is, changes of apps count from a restart");
+                        "users: warning: may not be read: chgrp; Carrel fixes this each time it starts, but until then")
+                .contains(
+                        "carrel.yaml: warning: may not be read: chgrp; until then, changes to apps take effect only after a restart");
     }
 
     @Test
     void a_users_file_in_a_closed_directory_is_an_error_since_a_start_does_not_open_that() {
         new Written(directory).file(directory.resolve("users"), "");
-        closed = Map.of("users", new Reader.Obstacle(true, "can't be reached: chmod"));
+        closed = Map.of("users", new Reader.Obstacle(true, "cannot be reached: chmod"));
         assertThat(check("log: plain\n").exit()).isEqualTo(1);
     }
 
@@ -289,18 +309,19 @@ class CheckTest {
                   ours: {kind: web, groups: [admin]}
                   all: {kind: web}
                 """)))
-                .startsWith("users: warning: has nobody of those for whom apps.slip is (ben, the group Stats), so only"
-                        + " administrators may start it\ncarrel.yaml: 0 errors, 1 warning\n");
+                .startsWith("users: warning: apps.slip is restricted to ben, the group Stats, but nobody"
+                        + " in the users file matches; unless other users match, only"
+                        + " administrators can start the app\ncarrel.yaml: 0 errors, 1 warning\n");
     }
 
     @Test
     void a_peers_file_is_read_as_the_cluster_would() {
         new Written(directory).file(directory.resolve("users"), "");
         String settings = "cluster: {peers-file: peers}\n";
-        assertThat(text(check(settings))).contains("peers: warning: is not there");
+        assertThat(text(check(settings))).contains("peers: warning: the peers file does not exist");
         new Written(directory).file(directory.resolve("peers"), "a b\n");
         assertThat(text(check(settings)))
-                .contains("peers:1:1: warning: ", "; the line doesn't count")
-                .contains("peers: warning: names no machine");
+                .contains("peers:1:1: warning: ", "; this line is ignored")
+                .contains("peers: warning: the peers file lists no nodes");
     }
 }
