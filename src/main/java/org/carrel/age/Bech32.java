@@ -36,7 +36,8 @@ final class Bech32 {
             if (five < 0) throw new IllegalArgumentException("the key contains an invalid character");
             fives[i] = (byte) five;
         }
-        if (checksum(kind, fives, new byte[0]) != 1) throw new IllegalArgumentException("the key has an incorrect checksum");
+        if (checksum(kind, fives, new byte[0]) != 1)
+            throw new IllegalArgumentException("the key has an incorrect checksum");
         byte[] data = new byte[fives.length - CHECKSUM];
         System.arraycopy(fives, 0, data, 0, data.length);
         return regroup(data, 5, 8, false);

@@ -15,7 +15,8 @@ public sealed interface Unlock {
         public Optional<byte[]> unwrap(Stanza stanza) {
             if (!stanza.kind().equals("X25519")) return Optional.empty();
             byte[] share = Stanza.bytes(stanza.arguments());
-            if (share.length != AgeKey.BYTES) throw new IllegalArgumentException("a key in the file header has the wrong length");
+            if (share.length != AgeKey.BYTES)
+                throw new IllegalArgumentException("a key in the file header has the wrong length");
             byte[] salt = Ciphers.both(share, key.publicBytes());
             return Ciphers.unwrap(Ciphers.derive(key.shared(share), salt, Lock.X25519_INFO), stanza.body());
         }

@@ -60,10 +60,12 @@ public interface Authenticator {
     enum Bar {
         PASSWORD(
                 "password-expired",
-                "Your password has expired or must be changed. Change it with" + " your organization's account service, then sign in again."),
+                "Your password has expired or must be changed. Change it with"
+                        + " your organization's account service, then sign in again."),
         ACCOUNT(
                 "account-closed",
-                "Your account is disabled or has expired. Ask your" + " organization's account administrator to enable it.");
+                "Your account is disabled or has expired. Ask your"
+                        + " organization's account administrator to enable it.");
 
         private final String word;
         private final String sentence;

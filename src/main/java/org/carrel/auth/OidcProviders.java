@@ -34,7 +34,8 @@ public final class OidcProviders {
                     .getConstructor(ProviderSettings.class, OidcSettings.class, URI.class, InstantSource.class)
                     .newInstance(each, oidc, oidc.portal().orElse(portal), clock);
         } catch (InvocationTargetException refused) {
-            throw new IOException("could not initialize the identity provider " + each.id() + ": " + refused.getCause(), refused);
+            throw new IOException(
+                    "could not initialize the identity provider " + each.id() + ": " + refused.getCause(), refused);
         } catch (ReflectiveOperationException | LinkageError missing) {
             throw new IOException("the OpenID Connect library is not installed: " + missing, missing);
         }

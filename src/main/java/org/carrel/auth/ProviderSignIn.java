@@ -99,7 +99,10 @@ public final class ProviderSignIn {
                     head.scheme(), cookie(attempt.state()), signer.sign(PURPOSE, attempt.text()), PATIENCE));
             return Optional.of(new Leading(there, cookies));
         } catch (IOException unusable) {
-            LOG.warn("could not reach identity provider provider={} because=\"{}\"", provider.id(), unusable.getMessage());
+            LOG.warn(
+                    "could not reach identity provider provider={} because=\"{}\"",
+                    provider.id(),
+                    unusable.getMessage());
             return Optional.empty();
         }
     }
@@ -234,7 +237,8 @@ public final class ProviderSignIn {
             return provider.get().signOut(known[1], ours(provider.get()).signedOut());
         } catch (IOException silent) {
             LOG.warn(
-                    "user signed out of Carrel, but could not be signed out at" + " the identity provider provider={} because=\"{}\"",
+                    "user signed out of Carrel, but could not be signed out at"
+                            + " the identity provider provider={} because=\"{}\"",
                     known[0],
                     silent.getMessage());
             return Optional.empty();
@@ -249,7 +253,10 @@ public final class ProviderSignIn {
         try {
             session = provider.endedSession(logoutToken);
         } catch (IOException unfit) {
-            LOG.warn("invalid back-channel logout request rejected provider={} because=\"{}\"", provider.id(), unfit.getMessage());
+            LOG.warn(
+                    "invalid back-channel logout request rejected provider={} because=\"{}\"",
+                    provider.id(),
+                    unfit.getMessage());
             return false;
         }
         revocations.revoke(ProviderSession.mark(provider.id(), session));

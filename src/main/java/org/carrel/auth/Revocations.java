@@ -108,7 +108,8 @@ public final class Revocations implements AutoCloseable {
         } catch (IOException failed) {
             if (!WriteFault.isOfDisk(failed)) throw failed;
             LOG.error(
-                    "could not save sign-outs, so they will be lost on restart" + " file={} because=\"{}\" next=\"free up disk space\"",
+                    "could not save sign-outs, so they will be lost on restart"
+                            + " file={} because=\"{}\" next=\"free up disk space\"",
                     file,
                     WriteFault.reason(failed));
         }
@@ -184,7 +185,9 @@ public final class Revocations implements AutoCloseable {
             }
         } catch (NumberFormatException damaged) {
             throw new IOException(
-                    file + " is damaged; delete it together with the key file." + " All users will then have to sign in again", damaged);
+                    file + " is damaged; delete it together with the key file."
+                            + " All users will then have to sign in again",
+                    damaged);
         }
     }
 

@@ -112,7 +112,10 @@ public final class SignedIdentities implements Identities, ClientLogins, SignedT
     private Identity identityOf(String token, Origin origin) {
         return byToken(token)
                 .<Identity>map(login -> login.principal().onlyPublishes() && !origin.equals(Origin.PORTAL)
-                        ? new Identity.Refused(403, "this token can only be used for publishing; access to" + " sessions requires a token with the \"use\" scope")
+                        ? new Identity.Refused(
+                                403,
+                                "this token can only be used for publishing; access to"
+                                        + " sessions requires a token with the \"use\" scope")
                         : new Identity.Known(login.principal(), Proof.TOKEN, login.standing()))
                 .orElseGet(() -> new Identity.Refused(401, "the token is unknown, revoked or expired"));
     }
@@ -153,14 +156,16 @@ public final class SignedIdentities implements Identities, ClientLogins, SignedT
             case Found.None() ->
                 inFrame(head, origin).or(() -> visitorBelow(head, origin)).orElse(NOBODY);
             case Found.Several() ->
-                new Identity.Refused(400, "the browser sent duplicate sign-in cookies; clear your cookies or restart the browser");
+                new Identity.Refused(
+                        400, "the browser sent duplicate sign-in cookies; clear your cookies or restart the browser");
             case Found.One(var value) ->
                 (origin.isOnPortalsHost() ? portal.read(value) : origins.read(value, origin, head))
                         .filter(signedIn -> isStillSaid(signedIn, head))
                         .flatMap(this::known)
                         .or(() -> inFrame(head, origin))
                         .or(() -> visitorBelow(head, origin))
-                        .orElseGet(() -> new Identity.Refused(401, "you have been signed out, or your sign-in has expired"));
+                        .orElseGet(() ->
+                                new Identity.Refused(401, "you have been signed out, or your sign-in has expired"));
         };
     }
 

@@ -65,8 +65,8 @@ public final class Signer {
                     throw new IllegalArgumentException();
                 keys.putIfAbsent(parts[0], mac(key));
             } catch (IllegalArgumentException _) {
-                throw new IOException(
-                        file + " contains an invalid key; delete the file to generate a" + " new key. All users will then have to sign in again");
+                throw new IOException(file + " contains an invalid key; delete the file to generate a"
+                        + " new key. All users will then have to sign in again");
             }
         }
         if (keys.isEmpty()) throw new IOException(file + " contains no key; delete the file to generate a new key");

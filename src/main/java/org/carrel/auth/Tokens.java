@@ -169,7 +169,9 @@ public final class Tokens {
     private synchronized TokenAnswer keep(
             UserId user, Set<Scope> scopes, Duration life, String digest, Optional<ClientKey> key) throws IOException {
         require(!scopes.isEmpty(), "a token must have at least one scope");
-        require(life.compareTo(SHORTEST) >= 0 && life.compareTo(LONGEST) <= 0, "a token's lifetime must be from 60 seconds to 365 days");
+        require(
+                life.compareTo(SHORTEST) >= 0 && life.compareTo(LONGEST) <= 0,
+                "a token's lifetime must be from 60 seconds to 365 days");
         Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
         Map<String, Stored> next = unexpired(byDigest);
         Map<String, Stored> gone = unexpired(revoked);
@@ -182,7 +184,8 @@ public final class Tokens {
                 next.remove(first.digest());
                 gone.put(first.digest(), first);
             }
-        if (next.size() >= MAX) throw new IOException("the limit of " + MAX + " tokens has been reached; revoke some tokens first");
+        if (next.size() >= MAX)
+            throw new IOException("the limit of " + MAX + " tokens has been reached; revoke some tokens first");
         List<String> words = scopes.stream().map(Scope::word).sorted().toList();
         next.put(
                 digest,

@@ -87,7 +87,8 @@ public final class Archive {
             throw new IOException("the file is not a Carrel backup");
         Manifest manifest = json(tar, Manifest.class);
         if (manifest.format() != FORMAT)
-            throw new IOException("the backup was created by a newer version of Carrel;" + " restore it with that version or a later one");
+            throw new IOException("the backup was created by a newer version of Carrel;"
+                    + " restore it with that version or a later one");
         entry = tar.next();
         while (entry.isPresent() && !entry.get().name().equals(END)) {
             String name = entry.get().name();

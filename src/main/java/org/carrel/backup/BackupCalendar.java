@@ -82,7 +82,8 @@ public final class BackupCalendar implements Troubles, AutoCloseable {
             trouble = Optional.of(new Trouble(
                     "backup",
                     "could not write a backup to " + plan.to() + ": " + why(failed),
-                    "fix the cause, and check that the directory is owned by the user that Carrel runs as." + " Carrel tries again in one hour; to create a backup now, run: carrel backup FILE"));
+                    "fix the cause, and check that the directory is owned by the user that Carrel runs as."
+                            + " Carrel tries again in one hour; to create a backup now, run: carrel backup FILE"));
             return false;
         }
     }
@@ -130,7 +131,8 @@ public final class BackupCalendar implements Troubles, AutoCloseable {
                         "backup",
                         "the backup " + file + " is incomplete: " + missing.getFirst()
                                 + (missing.size() == 1 ? "" : ", and " + (missing.size() - 1) + " more"),
-                        "see the log for everything that is missing; after fixing the" + " cause, create a new backup with: carrel backup FILE"));
+                        "see the log for everything that is missing; after fixing the"
+                                + " cause, create a new backup with: carrel backup FILE"));
         deleteOld();
     }
 

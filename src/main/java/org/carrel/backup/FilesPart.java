@@ -87,7 +87,8 @@ public record FilesPart(List<Path> paths, Predicate<Path> left) implements Part 
 
         private void missing(Path path, FileSystemException why) {
             if (missing.size() < MISSING_MOST)
-                missing.add(path + " is not readable by the user that Carrel runs as (" + why.getClass().getSimpleName() + "); change its owner or permissions");
+                missing.add(path + " is not readable by the user that Carrel runs as ("
+                        + why.getClass().getSimpleName() + "); change its owner or permissions");
         }
     }
 }

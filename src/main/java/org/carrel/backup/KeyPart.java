@@ -26,8 +26,8 @@ public record KeyPart(Map<String, byte[]> files) implements Part {
         for (var file : new TreeMap<>(files).entrySet()) tar.add(file.getKey(), file.getValue(), Instant.EPOCH);
         tar.end();
         return files.isEmpty()
-                ? List.of(
-                        "this node joined with a token and does not have the cluster's private key; create the" + " backup on a node that has the key, such as the node where `carrel init` was run")
+                ? List.of("this node joined with a token and does not have the cluster's private key; create the"
+                        + " backup on a node that has the key, such as the node where `carrel init` was run")
                 : List.of();
     }
 

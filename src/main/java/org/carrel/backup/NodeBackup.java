@@ -60,7 +60,8 @@ public final class NodeBackup implements BackupDesk, AutoCloseable {
             if (one.getValue().silence().compareTo(SILENCE_MOST) > 0
                     || open.size() == OPEN_MOST && one.getValue().isOver()) close(one.getKey());
         if (open.size() == OPEN_MOST)
-            throw new IOException("too many backups are in progress; wait until they" + " finish. An interrupted backup times out after " + SILENCE_MOST.toMinutes() + " minutes");
+            throw new IOException("too many backups are in progress; wait until they"
+                    + " finish. An interrupted backup times out after " + SILENCE_MOST.toMinutes() + " minutes");
         byte[] random = new byte[16];
         new SecureRandom().nextBytes(random);
         String name = HexFormat.of().formatHex(random);

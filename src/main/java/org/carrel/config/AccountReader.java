@@ -18,11 +18,15 @@ final class AccountReader {
         if (!isSound) section.error(KEY, "can have at most " + AccountRule.MOST + " users, not " + accounts.size());
         for (Map.Entry<String, String> one : accounts.entrySet()) {
             if (!one.getKey().equals(AccountRule.EVERYBODY) && !UserId.isWellFormed(one.getKey())) {
-                section.error(KEY, "contains \"" + SettingsTree.shown(one.getKey()) + "\", which is not a valid user name");
+                section.error(
+                        KEY, "contains \"" + SettingsTree.shown(one.getKey()) + "\", which is not a valid user name");
                 isSound = false;
             }
             if (!AccountRule.isAccount(one.getValue())) {
-                section.error(KEY, "contains \"" + SettingsTree.shown(one.getValue()) + "\", which is not a valid system account name");
+                section.error(
+                        KEY,
+                        "contains \"" + SettingsTree.shown(one.getValue())
+                                + "\", which is not a valid system account name");
                 isSound = false;
             }
         }

@@ -106,7 +106,8 @@ final class AppReader {
     private static final List<String> FRONT_KEYS =
             List.of("allow", "connections", "per-client", "waiting", "wait", "stall", "grace", "tls-port", "client-ca");
     private static final Optional<Duration> VISITORS_IDLE = Optional.of(Duration.ofMinutes(15));
-    private static final String PERSONAL = "cannot be used with {user} in a volume, because the session starts before its user is known";
+    private static final String PERSONAL =
+            "cannot be used with {user} in a volume, because the session starts before its user is known";
     private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,127}");
     private static final Pattern SECRET = Pattern.compile("(?i).*(SECRET|PASSWORD|PASSWD|TOKEN|API_?KEY).*");
     private static final Pattern GROUP = Pattern.compile("[A-Za-z0-9_.@-]{1,64}");
@@ -160,18 +161,24 @@ final class AppReader {
         Optional<Container> container = containers.read(section);
         for (String key : List.of("rserver", "install"))
             if (contained && section.has(key))
-                section.error(key, "cannot be used for a container app; the image must include everything that the app needs");
+                section.error(
+                        key,
+                        "cannot be used for a container app; the image must include everything that the app needs");
         if (contained && section.has("prepare"))
             section.error(
                     "prepare",
-                    "cannot be used for a container app, because the command would run outside" + " the container; build an image that includes what the app needs");
+                    "cannot be used for a container app, because the command would run outside"
+                            + " the container; build an image that includes what the app needs");
         if (contained && launching.start() == StartMode.FORK)
             section.error("start", "cannot be fork for a container app; set it to ordinary, or remove the image");
         Choices choices =
                 new ChoicesReader(demand, contained ? Optional.of(containers) : Optional.empty()).read(section);
         boolean isOnesOwn = launching.start() == StartMode.ORDINARY && launching.seats() == 1;
         if (section.has("choices") && (service.isPresent() || attachment.isPresent()))
-            section.error("choices", "cannot be used for a service or with rserver, because" + " users do not start their own process for such apps");
+            section.error(
+                    "choices",
+                    "cannot be used for a service or with rserver, because"
+                            + " users do not start their own process for such apps");
         for (String key : List.of("choices", "gpus"))
             if (section.has(key) && !isOnesOwn)
                 section.error(key, "cannot be used with forked or shared sessions (start, seats)");
@@ -219,13 +226,16 @@ final class AppReader {
                 .filter(key -> section.has(key) && !OF_MACHINES.contains(key))
                 .toList();
         for (String key : misfits)
-            section.error(key, "cannot be used with pool, because each user of this app gets a whole machine from the pool");
+            section.error(
+                    key, "cannot be used with pool, because each user of this app gets a whole machine from the pool");
         List<String> names = pools.stream().map(PoolSettings::name).toList();
         Optional<String> pool = section.string("pool");
         if (pool.isPresent() && !names.isEmpty() && !names.contains(pool.get()))
             section.warning(
                     "pool",
-                    "refers to the pool \"" + SettingsTree.shown(pool.get()) + "\", which must be defined on another node because it is not in this file" + Suggestion.hint(pool.get(), names));
+                    "refers to the pool \"" + SettingsTree.shown(pool.get())
+                            + "\", which must be defined on another node because it is not in this file"
+                            + Suggestion.hint(pool.get(), names));
         MachineApp app = new MachineApp(
                 id,
                 pool.orElse("?"),
@@ -265,7 +275,8 @@ final class AppReader {
             if (section.isEmptied(key))
                 section.warning(
                         key,
-                        "is empty, so only administrators can use the app;" + " remove this setting to allow all signed-in users");
+                        "is empty, so only administrators can use the app;"
+                                + " remove this setting to allow all signed-in users");
         return new Audience(Set.of(), Set.of(Audience.ADMINISTRATORS), visitors);
     }
 
@@ -281,16 +292,19 @@ final class AppReader {
         Optional<Integer> most = section.value("visitors", AppReader::visitors);
         if (most.orElse(0) == 0) return Optional.empty();
         if (section.flag("service") || section.has("per-node"))
-            section.error("visitors", "cannot be used for a service; set anonymous: true to allow access without signing in");
+            section.error(
+                    "visitors", "cannot be used for a service; set anonymous: true to allow access without signing in");
         kind.filter(it -> kinds.has(it, KindTrait.NEEDS_ACCOUNT))
-                .ifPresent(it ->
-                        section.error("visitors", "cannot be used for apps of kind " + it + ", which require users to sign in"));
+                .ifPresent(it -> section.error(
+                        "visitors", "cannot be used for apps of kind " + it + ", which require users to sign in"));
         kind.filter(it -> kinds.has(it, KindTrait.RUNS_PROGRAMS))
-                .ifPresent(it -> section.warning("visitors", "allows anyone to run code on this node without signing in"));
+                .ifPresent(
+                        it -> section.warning("visitors", "allows anyone to run code on this node without signing in"));
         if (section.has("users") || section.has("groups"))
             section.warning(
                     "visitors",
-                    "allows anyone to use the app without signing in;" + " users and groups restrict only signed-in users");
+                    "allows anyone to use the app without signing in;"
+                            + " users and groups restrict only signed-in users");
         return Optional.of(new Visitors(most.get()));
     }
 
@@ -299,10 +313,11 @@ final class AppReader {
         if (sites.size() > Embedding.SITES_MOST)
             section.error("embed", "can have at most " + Embedding.SITES_MOST + " sites");
         if (!sites.isEmpty() && (section.flag("service") || section.has("per-node")))
-            section.error("embed", "cannot be used for a service; a service controls embedding with its own HTTP headers");
+            section.error(
+                    "embed", "cannot be used for a service; a service controls embedding with its own HTTP headers");
         kind.filter(it -> !sites.isEmpty() && kinds.has(it, KindTrait.NEEDS_ACCOUNT))
-                .ifPresent(
-                        it -> section.error("embed", "is not supported for apps of kind " + it + "; link to the app instead"));
+                .ifPresent(it -> section.error(
+                        "embed", "is not supported for apps of kind " + it + "; link to the app instead"));
         return sites.stream().limit(Embedding.SITES_MOST).toList();
     }
 
@@ -310,7 +325,8 @@ final class AppReader {
         if (word.equals("true")) return Visitors.MOST;
         if (word.equals("false")) return 0;
         if (!word.matches("[1-9]\\d{0,4}") || Integer.parseInt(word) > Visitors.MOST)
-            throw new InvalidValueException("must be true, false or a number of concurrent visitors up to " + Visitors.MOST, word);
+            throw new InvalidValueException(
+                    "must be true, false or a number of concurrent visitors up to " + Visitors.MOST, word);
         return Integer.parseInt(word);
     }
 
@@ -326,10 +342,13 @@ final class AppReader {
         if (kind.filter(known -> !kinds.has(known, KindTrait.FORKS)).isPresent())
             section.error(
                     "start", "can be " + start.word() + " only for apps of kind " + kinds.namesWith(KindTrait.FORKS));
-        else if (service) section.error("start", "cannot be used for a service, because service replicas are not started on demand");
+        else if (service)
+            section.error("start", "cannot be used for a service, because service replicas are not started on demand");
         else if (section.has("files") && section.flag("files"))
             section.error(
-                    "start", "cannot be " + start.word() + " with files: true, because forked sessions cannot use a user's home directory");
+                    "start",
+                    "cannot be " + start.word()
+                            + " with files: true, because forked sessions cannot use a user's home directory");
         return start;
     }
 
@@ -351,11 +370,17 @@ final class AppReader {
         if (anonymous && (section.has("users") || section.has("groups")))
             section.warning("anonymous", "allows anyone to use the service, so users and groups have no effect");
         if (trusted && section.has("host"))
-            section.error("trusted", "cannot be used with host, because a service with its own" + " host name is already isolated from the portal");
+            section.error(
+                    "trusted",
+                    "cannot be used with host, because a service with its own"
+                            + " host name is already isolated from the portal");
         if (service)
             for (String key :
                     section.has("port") ? List.of("idle-warning") : List.of("idle", "idle-warning", "max-life"))
-                if (section.has(key)) section.error(key, "cannot be used for a service, because services have no idle timeout or maximum lifetime");
+                if (section.has(key))
+                    section.error(
+                            key,
+                            "cannot be used for a service, because services have no idle timeout or maximum lifetime");
         if (service)
             for (String key : QuotaReader.KEYS)
                 if (section.has(key))
@@ -396,7 +421,8 @@ final class AppReader {
         if (!section.has("users") && !section.has("groups"))
             section.warning(
                     "tls-port",
-                    "refuses all connections until you set users or groups," + " because a connected client can run any R code");
+                    "refuses all connections until you set users or groups,"
+                            + " because a connected client can run any R code");
         if (clients.isPresent() && !Files.isRegularFile(Path.of(clients.get())))
             section.warning("client-ca", "is not a file: " + clients.get());
         return Optional.of(new FrontRules.Encrypted(port, clients));
@@ -460,10 +486,14 @@ final class AppReader {
         for (String name : environment.keySet()) {
             if (!isVariable(name))
                 section.error(
-                        "env", "contains \"" + SettingsTree.shown(name) + "\", which is not a valid environment variable name");
+                        "env",
+                        "contains \"" + SettingsTree.shown(name)
+                                + "\", which is not a valid environment variable name");
             else if (SECRET.matcher(name).matches())
                 section.warning(
-                        "env", "contains " + name + ", which looks like a secret; environment variables are not" + " safe for secrets, because they can be read in /proc");
+                        "env",
+                        "contains " + name + ", which looks like a secret; environment variables are not"
+                                + " safe for secrets, because they can be read in /proc");
         }
         return environment;
     }
@@ -492,7 +522,7 @@ final class AppReader {
         if (!UserId.isWellFormed(text))
             throw new InvalidValueException(
                     "must contain user names of 1 to 64 characters (a-z, 0-9 and _ . @ -) that start with a"
- + " letter or _ and are not reserved",
+                            + " letter or _ and are not reserved",
                     text);
         return new UserId(text);
     }

@@ -92,7 +92,8 @@ final class AppsDirectory {
             tree = YamlTree.file(fragment, fragment.toString(), own).orElse(tree);
         if (tree.get("path").isPresent())
             own.error(
-                    new SectionReader(tree, "", own).keyWhere("path"), "path cannot be set in this file; the app's path is the directory that contains the file");
+                    new SectionReader(tree, "", own).keyWhere("path"),
+                    "path cannot be set in this file; the app's path is the directory that contains the file");
         Given given = new Given(kind(child, tree), Optional.of(child.toString()));
         Optional<App> app = own.hasErrors()
                 ? Optional.empty()
@@ -108,7 +109,8 @@ final class AppsDirectory {
         } catch (IllegalArgumentException wrong) {
             findings.error(
                     SourcePosition.of(child.toString()),
-                    "the directory name is not a valid app name; use 1 to 40" + " characters (a-z, 0-9, _ and -), starting with a letter or digit");
+                    "the directory name is not a valid app name; use 1 to 40"
+                            + " characters (a-z, 0-9, _ and -), starting with a letter or digit");
             return Optional.empty();
         }
     }
@@ -125,10 +127,13 @@ final class AppsDirectory {
                     .toList();
             if (children.size() <= LOOKED_AT_MOST) return children;
             findings.error(
-                    SourcePosition.of(directory.toString()), "the apps directory can contain at most " + LOOKED_AT_MOST + " directories");
+                    SourcePosition.of(directory.toString()),
+                    "the apps directory can contain at most " + LOOKED_AT_MOST + " directories");
             return children.subList(0, LOOKED_AT_MOST);
         } catch (IOException | java.io.UncheckedIOException unreadable) {
-            findings.error(SourcePosition.of(directory.toString()), "could not read the apps directory: " + unreadable.getMessage());
+            findings.error(
+                    SourcePosition.of(directory.toString()),
+                    "could not read the apps directory: " + unreadable.getMessage());
             return List.of();
         }
     }
@@ -138,7 +143,8 @@ final class AppsDirectory {
             if (Files.getPosixFilePermissions(directory).contains(PosixFilePermission.OTHERS_WRITE))
                 findings.warning(
                         SourcePosition.of(directory.toString()),
-                        "the apps directory is world-writable, so any account on this" + " machine can add code that Carrel's users will run");
+                        "the apps directory is world-writable, so any account on this"
+                                + " machine can add code that Carrel's users will run");
         } catch (IOException | UnsupportedOperationException unknown) {
             // reading it will say more
         }

@@ -25,23 +25,28 @@ final class AttachmentReader {
         if (!section.has("rserver")) {
             for (String other : List.of("secure-cookie-key", "accounts"))
                 if (section.has(other))
-                    section.error(other, "can only be used when rserver is set to the address of a running RStudio Server");
+                    section.error(
+                            other, "can only be used when rserver is set to the address of a running RStudio Server");
             return Optional.empty();
         }
         if (kind.isPresent() && !kinds.has(kind.get(), KindTrait.ATTACHES) || service) {
             section.error(
                     "rserver",
-                    "can only be used for apps of kind " + kinds.namesWith(KindTrait.ATTACHES) + " that are not services");
+                    "can only be used for apps of kind " + kinds.namesWith(KindTrait.ATTACHES)
+                            + " that are not services");
             return Optional.empty();
         }
         if (!section.has("secure-cookie-key"))
             section.error(
                     "rserver",
-                    "requires secure-cookie-key, the key file that RStudio Server uses" + " to authenticate users; the file is usually" + " /var/lib/rstudio-server/secure-cookie-key and must be the same on all nodes");
+                    "requires secure-cookie-key, the key file that RStudio Server uses"
+                            + " to authenticate users; the file is usually"
+                            + " /var/lib/rstudio-server/secure-cookie-key and must be the same on all nodes");
         if (accounts.filter(AccountRule::isEmpty).isPresent())
             section.error(
                     "rserver",
-                    "requires accounts, which maps users to system accounts, such as {ada:" + " alovelace}; {\"*\": \"*\"} maps every user to the account with the same name");
+                    "requires accounts, which maps users to system accounts, such as {ada:"
+                            + " alovelace}; {\"*\": \"*\"} maps every user to the account with the same name");
         if (server.isEmpty()
                 || key.isEmpty()
                 || accounts.filter(rule -> !rule.isEmpty()).isEmpty()) return Optional.empty();
@@ -53,7 +58,8 @@ final class AttachmentReader {
         Matcher port = LOOPBACK.matcher(text);
         if (!port.matches() || !isPort(Integer.parseInt(port.group(1))))
             throw new InvalidValueException(
-                    "must be a socket path (www-socket) or a loopback port, such" + " as /run/rstudio-server/rserver.sock or 127.0.0.1:8787",
+                    "must be a socket path (www-socket) or a loopback port, such"
+                            + " as /run/rstudio-server/rserver.sock or 127.0.0.1:8787",
                     text);
         return new Endpoint.Tcp(Integer.parseInt(port.group(1)));
     }

@@ -23,7 +23,10 @@ public record BackupSettings(Path to, String recipient, LocalTime at, Duration e
         Optional<String> recipient = section.value("recipient", BackupSettings::recipient);
         for (String key : new String[] {"to", "recipient"})
             if (!section.has(key))
-                section.error(key, "is missing; backups require a target directory (to)" + " and a public key for encryption (recipient)");
+                section.error(
+                        key,
+                        "is missing; backups require a target directory (to)"
+                                + " and a public key for encryption (recipient)");
         LocalTime at = section.value("at", BackupSettings::time).orElse(USUAL_TIME);
         Duration every = section.duration("every", Duration.ofHours(1), Duration.ofDays(31), Duration.ofDays(1));
         int keep = section.number("keep", 1, 1000, USUAL_KEEP);

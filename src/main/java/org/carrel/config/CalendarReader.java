@@ -46,7 +46,9 @@ final class CalendarReader {
                         users));
         }
         if (all.size() <= ENTRIES_MOST) return all;
-        holder.error("calendar", "can have at most " + ENTRIES_MOST + " entries; each week of a repeating entry counts as one entry");
+        holder.error(
+                "calendar",
+                "can have at most " + ENTRIES_MOST + " entries; each week of a repeating entry counts as one entry");
         return List.of();
     }
 

@@ -35,7 +35,8 @@ final class ChoicesReader {
                 section.get()
                         .error(
                                 name,
-                                "is not a valid choice name; use 1 to 30 characters (a-z, 0-9 and -), starting" + " with a letter. The names \"to\", \"on\" and \"ticket\" are reserved");
+                                "is not a valid choice name; use 1 to 30 characters (a-z, 0-9 and -), starting"
+                                        + " with a letter. The names \"to\", \"on\" and \"ticket\" are reserved");
             else section.get().section(name).flatMap(one -> choice(name, one)).ifPresent(choices::add);
         }
         if (choices.size() <= Choices.MOST) return new Choices(choices, Selection.NONE);
@@ -52,15 +53,19 @@ final class ChoicesReader {
         if (options.isEmpty()) {
             section.error(
                     "options",
-                    "must list the options, either as [small, large] or" + " as a section with one entry for each option");
+                    "must list the options, either as [small, large] or"
+                            + " as a section with one entry for each option");
             return Optional.empty();
         }
-        if (options.size() > Choice.OPTIONS_MOST) section.error("options", "can have at most " + Choice.OPTIONS_MOST + " options");
+        if (options.size() > Choice.OPTIONS_MOST)
+            section.error("options", "can have at most " + Choice.OPTIONS_MOST + " options");
         else if (options.stream().map(Option::name).distinct().count() < options.size())
             section.error("options", "contains a duplicate option");
         else if (!options.getFirst().audience().equals(Audience.EVERYBODY))
             section.error(
-                    "options", "must start with an option that is not restricted by users" + " or groups, because the first option is the default");
+                    "options",
+                    "must start with an option that is not restricted by users"
+                            + " or groups, because the first option is the default");
         else return Optional.of(new Choice(name, title, options));
         return Optional.empty();
     }

@@ -35,7 +35,8 @@ final class ContainerReader {
     Optional<Container> read(SectionReader section) {
         Optional<String> brief = section.value("image", this::image);
         if (brief.filter(name -> name.startsWith(TO_BE_COMPLETED)).isPresent())
-            section.warning("image", "is a placeholder left by carrel import; replace it with the name of the app's image");
+            section.warning(
+                    "image", "is a placeholder left by carrel import; replace it with the name of the app's image");
         Optional<SectionReader> container = section.section("container");
         if (container.isEmpty()) return brief.map(Container::new);
         SectionReader more = container.get();
@@ -60,8 +61,12 @@ final class ContainerReader {
         if (!Container.isImage(name))
             throw new InvalidValueException("must be an image name such as rocker/shiny:4", name);
         if (allowed.isPresent() && !DockerSettings.allows(allowed.get(), name))
-            throw new IllegalArgumentException("cannot be " + name + ": apps in the apps directory can only use images that" + " an administrator lists in node.docker.images"
-                    + (allowed.get().isEmpty() ? " (currently empty)" : " (currently " + String.join(", ", allowed.get()) + ")"));
+            throw new IllegalArgumentException(
+                    "cannot be " + name + ": apps in the apps directory can only use images that"
+                            + " an administrator lists in node.docker.images"
+                            + (allowed.get().isEmpty()
+                                    ? " (currently empty)"
+                                    : " (currently " + String.join(", ", allowed.get()) + ")"));
         return name;
     }
 
@@ -76,7 +81,9 @@ final class ContainerReader {
                 .findFirst();
         wrong.ifPresent(name -> section.error(
                 "labels",
-                "contains the invalid label \"" + SettingsTree.shown(name) + "\"; names cannot contain spaces or =, values must be a single line, and " + Container.OUR_LABELS + " is reserved for Carrel"));
+                "contains the invalid label \"" + SettingsTree.shown(name)
+                        + "\"; names cannot contain spaces or =, values must be a single line, and "
+                        + Container.OUR_LABELS + " is reserved for Carrel"));
         return tooMany || wrong.isPresent() ? Optional.empty() : Optional.of(labels);
     }
 

@@ -79,7 +79,8 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
                         RSERVE,
                         "rserve",
                         "Rserve",
-                        "Run R code from your own programs. Connections are" + " balanced across the Rserve processes on all servers.",
+                        "Run R code from your own programs. Connections are"
+                                + " balanced across the Rserve processes on all servers.",
                         List.of(),
                         500L << 20)
                 .as(new Service(List.of(), false, List.of(), false, 1, front)));
@@ -261,7 +262,8 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
                 "hello",
                 "web",
                 "Hello",
-                "A built-in test app that works without R. Shows your user" + " name, the server, an echo test and a live counter.",
+                "A built-in test app that works without R. Shows your user"
+                        + " name, the server, an echo test and a live counter.",
                 List.of("{carrel}", "hello", "--socket", "{socket}"),
                 200L << 20);
     }

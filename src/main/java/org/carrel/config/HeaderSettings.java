@@ -24,7 +24,10 @@ public record HeaderSettings(String user, String groups, List<AddressRange> from
 
     static HeaderSettings read(SectionReader section) {
         if (!section.has("from"))
-            section.error("from", "is missing; list the addresses of the proxies that are" + " trusted to identify users, such as 127.0.0.1");
+            section.error(
+                    "from",
+                    "is missing; list the addresses of the proxies that are"
+                            + " trusted to identify users, such as 127.0.0.1");
         return new HeaderSettings(
                 section.value("user", HeaderSettings::header).orElse("X-Remote-User"),
                 section.value("groups-from", HeaderSettings::header).orElse("X-Remote-Groups"),
@@ -36,7 +39,9 @@ public record HeaderSettings(String user, String groups, List<AddressRange> from
         AddressRange range = Settings.network(text);
         if (range.bits() == 0)
             throw new InvalidValueException(
-                    "must list only your proxies, because a client at a listed" + " address can sign in as any user; use a narrow range", text);
+                    "must list only your proxies, because a client at a listed"
+                            + " address can sign in as any user; use a narrow range",
+                    text);
         return range;
     }
 

@@ -43,7 +43,8 @@ final class HostClaims {
     static String host(String text) {
         String host = text.toLowerCase(Locale.ROOT);
         if (!isHost(host))
-            throw new InvalidValueException("must be a host name without a scheme or port, such as r.lab.example", text);
+            throw new InvalidValueException(
+                    "must be a host name without a scheme or port, such as r.lab.example", text);
         return host;
     }
 
@@ -59,11 +60,14 @@ final class HostClaims {
             throw new IllegalArgumentException(
                     "must be a host name, not the IP address " + host + "; requests to an IP address go to the portal");
         if (portal.contains(host) || host.equals("localhost"))
-            throw new IllegalArgumentException("cannot be " + host + ", which is the portal's host name, because the service could" + " then impersonate the portal; choose a different host name");
+            throw new IllegalArgumentException(
+                    "cannot be " + host + ", which is the portal's host name, because the service could"
+                            + " then impersonate the portal; choose a different host name");
         if (contentDomain
                 .filter(domain -> host.equals(domain) || host.endsWith("." + domain))
                 .isPresent())
-            throw new IllegalArgumentException("cannot be " + host + ", because host names under " + contentDomain.get() + " are reserved for sessions (sessions.domain); choose a name outside that domain");
+            throw new IllegalArgumentException("cannot be " + host + ", because host names under " + contentDomain.get()
+                    + " are reserved for sessions (sessions.domain); choose a name outside that domain");
         AppId owner = owners.putIfAbsent(host, app);
         if (owner != null)
             throw new IllegalArgumentException(

@@ -42,7 +42,14 @@ public record ImportResult(String settings, int apps, List<Person> people, List<
             String first = lines.isEmpty() ? source : source + ":" + lines.getFirst();
             String more = lines.size() < 2
                     ? ""
-                    : (lines.size() == 2 ? " (also on line " : " (also on lines ") + lines.stream() .skip(1) .limit(LINES_MOST) .map(String::valueOf) .collect(Collectors.joining(", ")) + (lines.size() > LINES_MOST + 1 ? " and " + (lines.size() - LINES_MOST - 1) + " more" : "") + ")";
+                    : (lines.size() == 2 ? " (also on line " : " (also on lines ")
+                            + lines.stream()
+                                    .skip(1)
+                                    .limit(LINES_MOST)
+                                    .map(String::valueOf)
+                                    .collect(Collectors.joining(", "))
+                            + (lines.size() > LINES_MOST + 1 ? " and " + (lines.size() - LINES_MOST - 1) + " more" : "")
+                            + ")";
             return first + ": " + what + more;
         }
     }

@@ -12,14 +12,14 @@ final class Labels {
 
     static Map<String, String> read(SectionReader section, String key) {
         Map<String, String> labels = section.texts(key);
-        if (labels.size() > MOST)
-            section.error(key, "has " + labels.size() + " labels; the maximum is " + MOST);
+        if (labels.size() > MOST) section.error(key, "has " + labels.size() + " labels; the maximum is " + MOST);
         labels.forEach((name, value) -> {
             for (String word : new String[] {name, value})
                 if (!SHAPE.matcher(word).matches())
                     section.error(
                             key,
-                            "contains \"" + SettingsTree.shown(word) + "\"; label names and values must have 1 to 40" + " characters (letters, digits, \"_\", \".\" and \"-\")");
+                            "contains \"" + SettingsTree.shown(word) + "\"; label names and values must have 1 to 40"
+                                    + " characters (letters, digits, \"_\", \".\" and \"-\")");
         });
         return labels;
     }

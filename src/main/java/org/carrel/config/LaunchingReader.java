@@ -36,7 +36,10 @@ final class LaunchingReader {
         if (seats > 1) {
             fits("seats", "cannot be shared between users");
             if (command.stream().anyMatch(word -> word.contains(PREFIX)))
-                section.error("seats", "cannot be used with {prefix} in the command, because each" + " user of a shared session has a different URL path");
+                section.error(
+                        "seats",
+                        "cannot be used with {prefix} in the command, because each"
+                                + " user of a shared session has a different URL path");
         }
         return warm.map(launching::with).orElse(launching).withSeats(seats);
     }
@@ -58,8 +61,10 @@ final class LaunchingReader {
                 .isPresent())
             section.error(
                     key,
-                    "can only be used for the app kinds " + kinds.namesWith(KindTrait.STARTS_FOR_ANYBODY) + ", because sessions of other kinds " + why);
-        else if (service) section.error(key, "cannot be used for a service, because service replicas are not started on demand");
+                    "can only be used for the app kinds " + kinds.namesWith(KindTrait.STARTS_FOR_ANYBODY)
+                            + ", because sessions of other kinds " + why);
+        else if (service)
+            section.error(key, "cannot be used for a service, because service replicas are not started on demand");
         else if (section.has("files") && section.flag("files"))
             section.error(key, "cannot be used with files: true, because sessions with a home directory " + why);
     }

@@ -42,11 +42,11 @@ public record LedgerSettings(Duration keep, Optional<Database> database, Prices 
     private static String url(String text) {
         if (!URL.matcher(text).matches())
             throw new InvalidValueException(
-                    "must be a PostgreSQL URL such as jdbc:postgresql://db.lab.example/carrel",
-                    text);
+                    "must be a PostgreSQL URL such as jdbc:postgresql://db.lab.example/carrel", text);
         // carrel check and the log show settings
         if (text.contains("password=") || text.matches("jdbc:postgresql://[^/]*@.*"))
-            throw new IllegalArgumentException("must not contain a password; put the password in a file and set ledger.password-file");
+            throw new IllegalArgumentException(
+                    "must not contain a password; put the password in a file and set ledger.password-file");
         return text;
     }
 

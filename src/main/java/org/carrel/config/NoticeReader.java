@@ -38,7 +38,9 @@ final class NoticeReader {
             if (!PortalReader.languages().contains(each.getKey()) || !Notice.isText(each.getValue())) {
                 section.error(
                         "text",
-                        "has an invalid entry for \"" + SettingsTree.shown(each.getKey()) + "\"; the language must be " + String.join(" or ", PortalReader.languages()) + ", and the text must have 1 to " + Notice.MOST + " characters");
+                        "has an invalid entry for \"" + SettingsTree.shown(each.getKey()) + "\"; the language must be "
+                                + String.join(" or ", PortalReader.languages()) + ", and the text must have 1 to "
+                                + Notice.MOST + " characters");
                 fits = false;
             }
         Optional<Instant> from = section.value("from", CalendarReader::instant);

@@ -34,10 +34,12 @@ public final class PoolEnv {
 
     private static final Map<String, String> NOT_CARRIED = Map.of(
             "ARENA_POOL_SERVICE_KEY",
-                    "is replaced by tokens; create one for each client" + " with carrel token --scope pool --expires 365d",
+                    "is replaced by tokens; create one for each client"
+                            + " with carrel token --scope pool --expires 365d",
             "PROXY_KEY", "is not needed, because Carrel also acts as the proxy",
             "SERVICE_URL",
-                    "is not needed, because Carrel also acts as the proxy;" + " clients send their commands to the path /pool on Carrel",
+                    "is not needed, because Carrel also acts as the proxy;"
+                            + " clients send their commands to the path /pool on Carrel",
             "ARENA_PROXY_URL", "is not needed, because Carrel also acts as the proxy",
             "STRING_TO_REPLACE", "");
 
@@ -63,8 +65,8 @@ public final class PoolEnv {
                 if (!value.isBlank()) given.put(name, new Given(value, "environment", 0));
             });
         if (Set.of("MAX_INSTANCES", "IMAGE_ID", "TIMEOUT_INSTANCE").stream().noneMatch(given::containsKey))
-            throw new IOException(
-                    "could not find MAX_INSTANCES, IMAGE_ID or TIMEOUT_INSTANCE; specify" + " the .env files of the RStudio pool service and its proxy");
+            throw new IOException("could not find MAX_INSTANCES, IMAGE_ID or TIMEOUT_INSTANCE; specify"
+                    + " the .env files of the RStudio pool service and its proxy");
         return new PoolEnv(given).read(!files.isEmpty());
     }
 
@@ -100,7 +102,8 @@ public final class PoolEnv {
                 notes.add(new Note(
                         each.getKey(),
                         List.of(),
-                        "this variable is missing; set pools.rstudio." + each.getValue() + " in the new settings file"));
+                        "this variable is missing; set pools.rstudio." + each.getValue()
+                                + " in the new settings file"));
         named(yaml, "region", "REGION");
         named(yaml, "image", "IMAGE_ID");
         named(yaml, "type", "IMAGE_TYPE");
@@ -130,7 +133,8 @@ public final class PoolEnv {
         yaml.value("listen", "127.0.0.1:" + port.get());
         note(
                 "PORT",
-                "is now reachable only from this machine, while the old proxy accepted plain HTTP from" + " any machine; for remote access, set up tls or a reverse proxy (trusted-proxies)");
+                "is now reachable only from this machine, while the old proxy accepted plain HTTP from"
+                        + " any machine; for remote access, set up tls or a reverse proxy (trusted-proxies)");
     }
 
     private void web(YamlText yaml) {
@@ -140,7 +144,8 @@ public final class PoolEnv {
         if (!parts.matches() || parts.group(1).equals("https"))
             note(
                     "ROUTE_TO_REPLACE",
-                    "was not imported: Carrel connects to pool machines over plain" + " HTTP, at the path / and the port in the web setting");
+                    "was not imported: Carrel connects to pool machines over plain"
+                            + " HTTP, at the path / and the port in the web setting");
         else yaml.value("web", Optional.ofNullable(parts.group(2)).orElse("80"));
     }
 
@@ -148,12 +153,14 @@ public final class PoolEnv {
     private void warm(YamlText yaml) {
         Optional<String> minFree = number("MIN_FREE_INSTANCES", 1000).filter(number -> !number.equals("0"));
         if (minFree.isEmpty()) return;
-        yaml.comment("To keep machines ready, install Carrel (in" + " /opt/carrel) and JDK 25 in the image, then uncomment:");
+        yaml.comment("To keep machines ready, install Carrel (in"
+                + " /opt/carrel) and JDK 25 in the image, then uncomment:");
         yaml.comment("agent: " + USUAL_AGENT);
         yaml.comment("min-free: " + minFree.get());
         note(
                 "MIN_FREE_INSTANCES",
-                "has no effect until Carrel is installed in the machine image, so machines" + " are launched on demand; see the comment in the new settings file");
+                "has no effect until Carrel is installed in the machine image, so machines"
+                        + " are launched on demand; see the comment in the new settings file");
     }
 
     private void idle(YamlText yaml) {
@@ -230,6 +237,8 @@ public final class PoolEnv {
                 aws ecr get-login-password --region %s | docker login --username AWS --password-stdin %s
                 docker run -d --restart always -p 8787:8787 -e DISABLE_AUTH=true %s/rstudio
                 """.formatted(region, registry, registry)
-                + "# Start the Carrel agent if it is installed. It is used when the pool" + " has the agent setting.\nif [ -x /opt/carrel/carrel ]; then\n" + PoolReader.USER_DATA.substring(PoolReader.USER_DATA.indexOf('\n') + 1) + "fi\n";
+                + "# Start the Carrel agent if it is installed. It is used when the pool"
+                + " has the agent setting.\nif [ -x /opt/carrel/carrel ]; then\n"
+                + PoolReader.USER_DATA.substring(PoolReader.USER_DATA.indexOf('\n') + 1) + "fi\n";
     }
 }

@@ -62,7 +62,9 @@ final class PoolReader {
             for (String name : List.copyOf(pools.keys())) {
                 Optional<SectionReader> section = pools.section(name);
                 if (!POOL.matcher(name).matches())
-                    pools.error(name, "is not a valid pool name; use 1 to 31 characters (a-z, 0-9 and -), starting with a letter");
+                    pools.error(
+                            name,
+                            "is not a valid pool name; use 1 to 31 characters (a-z, 0-9 and -), starting with a letter");
                 else section.flatMap(it -> pool(name, it, base)).ifPresent(read::add);
             }
         return read;
@@ -79,10 +81,13 @@ final class PoolReader {
             if (agent.isEmpty() && (key.equals("stopped") ? stopped : minFree) > 0)
                 section.error(
                         key,
-                        "requires the Carrel agent, which assigns each machine to a single" + " user; set agent: 8786 and use an image with Carrel in /opt/carrel." + " Without the agent, machines can only be launched on demand");
+                        "requires the Carrel agent, which assigns each machine to a single"
+                                + " user; set agent: 8786 and use an image with Carrel in /opt/carrel."
+                                + " Without the agent, machines can only be launched on demand");
         if (minFree > max) section.error("min-free", "must be at most max (" + max + "), not " + minFree);
         for (String key : List.of("image", "type"))
-            if (!section.has(key)) section.error(key, "is missing; a pool requires both image and type to launch machines");
+            if (!section.has(key))
+                section.error(key, "is missing; a pool requires both image and type to launch machines");
         String userData = userData(section, base, agent.isPresent());
         Rental rental = new Rental(
                 name,
@@ -153,7 +158,9 @@ final class PoolReader {
             if (key.length() > 128 || value.length() > 256 || key.startsWith("aws:") || key.startsWith("carrel:"))
                 section.error(
                         "tags",
-                        "contains the invalid tag \"" + SettingsTree.shown(key) + "\"; names can have up to 128 characters and cannot start with" + " aws: or carrel:, and values can have up to 256 characters");
+                        "contains the invalid tag \"" + SettingsTree.shown(key)
+                                + "\"; names can have up to 128 characters and cannot start with"
+                                + " aws: or carrel:, and values can have up to 256 characters");
         });
         return tags;
     }
@@ -177,7 +184,9 @@ final class PoolReader {
                 })
                 .orElse(usual);
         if (hasAgent && !(text.contains("{token}") && text.contains("{key}")))
-            section.error("user-data", "must pass {token} and {key} to the Carrel agent on the machine; see carrel inside --help");
+            section.error(
+                    "user-data",
+                    "must pass {token} and {key} to the Carrel agent on the machine; see carrel inside --help");
         return text;
     }
 
@@ -186,7 +195,8 @@ final class PoolReader {
         long hour = section.value("hour", PoolReader::money).orElse(0L);
         Optional<Long> month = section.value("month", PoolReader::money);
         if (month.isPresent() && hour == 0)
-            section.error("month", "requires cost.hour, the hourly price of one machine, to calculate the monthly cost");
+            section.error(
+                    "month", "requires cost.hour, the hourly price of one machine, to calculate the monthly cost");
         section.done();
         return new PoolRules.Cost(hour, month);
     }

@@ -26,7 +26,8 @@ final class PortalReader {
         if (logo.isPresent() && Logos.at(logo.get()).isEmpty())
             section.warning(
                     "logo",
-                    "must be a readable file of at most 512K: " + logo.get() + "; until then, pages show the Carrel logo");
+                    "must be a readable file of at most 512K: " + logo.get()
+                            + "; until then, pages show the Carrel logo");
         Branding branding = new Branding(
                 section.value("name", text -> text(text, 1, Branding.NAME_MOST)).orElse(usual.name()),
                 logo.map(Path::toString),
@@ -49,7 +50,9 @@ final class PortalReader {
                 .orElseThrow(() -> new InvalidValueException(
                         "must be a color in quotes (# starts a YAML comment), such as \"#14634a\"", text));
         if (!color.isReadable())
-            throw new IllegalArgumentException("is too light to read on a light background (\"" + color + "\" has a contrast ratio below 4.5:1); the closest readable color is \"" + color.readable() + "\"");
+            throw new IllegalArgumentException("is too light to read on a light background (\"" + color
+                    + "\" has a contrast ratio below 4.5:1); the closest readable color is \"" + color.readable()
+                    + "\"");
         return color;
     }
 

@@ -46,7 +46,9 @@ public record ProviderSettings(ProviderId id, String title, GroupMapping groups,
         try {
             return Optional.of(new ProviderId(name));
         } catch (IllegalArgumentException unfit) {
-            section.error(name, "is not a valid provider name; use 1 to 32 characters (a-z, 0-9 and -), starting with a letter");
+            section.error(
+                    name,
+                    "is not a valid provider name; use 1 to 32 characters (a-z, 0-9 and -), starting with a letter");
             return Optional.empty();
         }
     }

@@ -61,9 +61,11 @@ public final class RInstall {
         if (r && tools.hasShiny()) return new Outcome.Present();
         String missing = r ? "The R package shiny is not installed" : "R is not installed";
         if (!mayInstall) return missing(missing + ", and --no-install prevents installing it");
-        if (!tools.has("apt-get")) return missing(missing + ", and automatic installation works only on Debian and Ubuntu");
+        if (!tools.has("apt-get"))
+            return missing(missing + ", and automatic installation works only on Debian and Ubuntu");
         if (!tools.isRoot()) return missing(missing + ", and only root can install it");
-        say.accept(missing + "; installing " + String.join(" and ", PACKAGES) + " with apt-get for the demo's Shiny apps (use --no-install to skip this)");
+        say.accept(missing + "; installing " + String.join(" and ", PACKAGES)
+                + " with apt-get for the demo's Shiny apps (use --no-install to skip this)");
         try {
             return install(missing);
         } catch (IOException broken) {
@@ -88,8 +90,7 @@ public final class RInstall {
             last.forEach(line -> say.accept("  " + line));
             return missing(missing + ", and apt-get install failed with exit status " + status);
         }
-        if (!tools.has("Rscript") || !tools.hasShiny())
-            return missing(missing + ", although apt-get reported success");
+        if (!tools.has("Rscript") || !tools.hasShiny()) return missing(missing + ", although apt-get reported success");
         say.accept("R and Shiny are installed");
         return new Outcome.Installed();
     }

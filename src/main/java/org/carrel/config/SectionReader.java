@@ -165,7 +165,9 @@ final class SectionReader {
                     case Text text -> {
                         error(
                                 key,
-                                "must be a list such as [" + String.join(", ", text.value().strip().split("\\s+")) + "], because the command is not run by a shell");
+                                "must be a list such as ["
+                                        + String.join(", ", text.value().strip().split("\\s+"))
+                                        + "], because the command is not run by a shell");
                         yield List.<String>of();
                     }
                     case Fields other -> {

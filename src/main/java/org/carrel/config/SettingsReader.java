@@ -85,8 +85,7 @@ final class SettingsReader {
         AccountRule accounts = AccountReader.read(sessions).orElse(AccountRule.NONE);
         Optional<String> pamService = sessions.value("pam-service", PamSettings::service);
         if (pamService.isPresent() && !sessions.has("accounts"))
-            sessions.error(
-                    "pam-service", "requires sessions.accounts, which maps users to system accounts");
+            sessions.error("pam-service", "requires sessions.accounts, which maps users to system accounts");
         sessions.done();
         warnOfSharedParent(sessions, domain, hosts);
         SectionReader signIn = top.sectionOrEmpty("sign-in");
@@ -158,7 +157,9 @@ final class SettingsReader {
         if (run.toString().length() > RUN_PATH_MOST)
             top.error(
                     "run-directory",
-                    "must have at most " + RUN_PATH_MOST + " characters, because it contains Unix sockets, whose" + " paths are limited in length; this path has " + run.toString().length() + ": " + run);
+                    "must have at most " + RUN_PATH_MOST + " characters, because it contains Unix sockets, whose"
+                            + " paths are limited in length; this path has "
+                            + run.toString().length() + ": " + run);
         return run;
     }
 
@@ -185,7 +186,9 @@ final class SettingsReader {
         if (shared.isPresent() && isMissing(shared.get()))
             homes.error(
                     "shared",
-                    "refers to a directory that does not exist: " + shared.get() + "; mount the network file system first, or remove this" + " setting to store home directories on each node");
+                    "refers to a directory that does not exist: " + shared.get()
+                            + "; mount the network file system first, or remove this"
+                            + " setting to store home directories on each node");
         return shared;
     }
 
@@ -215,7 +218,10 @@ final class SettingsReader {
         capacity.done();
         Map<String, String> labels = Labels.read(node, "labels");
         if (node.isEmptied("roles"))
-            node.warning("roles", "is empty, so this node has both roles, agent and gateway;" + " for a node that only runs sessions, set it to agent");
+            node.warning(
+                    "roles",
+                    "is empty, so this node has both roles, agent and gateway;"
+                            + " for a node that only runs sessions, set it to agent");
         Set<Role> roles = node.list("roles", SettingsReader::role)
                 .filter(some -> !some.isEmpty())
                 .<Set<Role>>map(EnumSet::copyOf)
@@ -263,7 +269,9 @@ final class SettingsReader {
         // where it can't be told, as after root was given up, it isn't said
         if (!keyComes && section.has("key") && Files.notExists(cluster.key()))
             section.error(
-                    "key", "refers to a directory that does not exist: " + cluster.key() + "; create the cluster key with carrel init, or copy it from another node");
+                    "key",
+                    "refers to a directory that does not exist: " + cluster.key()
+                            + "; create the cluster key with carrel init, or copy it from another node");
         section.done();
         return cluster;
     }
@@ -365,11 +373,14 @@ final class SettingsReader {
         if (demand.cpuMillis() > capacity.total().cpuMillis())
             app.warning(
                     "cpu",
-                    "exceeds this node's total capacity of " + capacity.total().cpuMillis() / 1000.0 + " cores, so the app cannot start on this node");
+                    "exceeds this node's total capacity of " + capacity.total().cpuMillis() / 1000.0
+                            + " cores, so the app cannot start on this node");
         if (demand.memoryBytes() > capacity.total().memoryBytes())
             app.warning(
                     "memory",
-                    "exceeds this node's total capacity of " + Quantities.words(capacity.total().memoryBytes() >> 20 << 20) + ", so the app cannot start on this node");
+                    "exceeds this node's total capacity of "
+                            + Quantities.words(capacity.total().memoryBytes() >> 20 << 20)
+                            + ", so the app cannot start on this node");
     }
 
     private Optional<AppId> appId(SectionReader section, String key) {
@@ -378,7 +389,8 @@ final class SettingsReader {
         } catch (IllegalArgumentException wrong) {
             findings.error(
                     section.keyWhere(key),
-                    "\"" + SettingsTree.shown(key) + "\" is not a valid app name; use 1 to 40 characters (a-z," + " 0-9, _ and -), starting with a letter or digit");
+                    "\"" + SettingsTree.shown(key) + "\" is not a valid app name; use 1 to 40 characters (a-z,"
+                            + " 0-9, _ and -), starting with a letter or digit");
             return Optional.empty();
         }
     }
@@ -387,12 +399,14 @@ final class SettingsReader {
         if (proxies.isEmpty())
             top.error(
                     "listen",
-                    "is reachable from other machines over plain HTTP, so passwords would be sent" + " unencrypted. Add tls: {certificate: FILE, key: FILE}, or listen on 127.0.0.1 behind a" + " TLS proxy that is listed in trusted-proxies, or accept the risk with insecure: true");
+                    "is reachable from other machines over plain HTTP, so passwords would be sent"
+                            + " unencrypted. Add tls: {certificate: FILE, key: FILE}, or listen on 127.0.0.1 behind a"
+                            + " TLS proxy that is listed in trusted-proxies, or accept the risk with insecure: true");
         else
             top.warning(
                     "listen",
-                    "is reachable from other machines over plain HTTP; use a" + " firewall so that only the trusted-proxies can connect to "
-                            + listen.getFirst());
+                    "is reachable from other machines over plain HTTP; use a"
+                            + " firewall so that only the trusted-proxies can connect to " + listen.getFirst());
     }
 
     /// A page of a session can set cookies for every parent of its name, so the portal must not live below one.
@@ -402,7 +416,8 @@ final class SettingsReader {
             if (lastLabels(host).equals(lastLabels(domain.get())))
                 sessions.warning(
                         "domain",
-                        "shares the parent domain \"" + lastLabels(host) + "\" with the portal " + host + ", so apps could set cookies for the portal; a separate domain is safer");
+                        "shares the parent domain \"" + lastLabels(host) + "\" with the portal " + host
+                                + ", so apps could set cookies for the portal; a separate domain is safer");
     }
 
     private static String lastLabels(String host) {

@@ -24,9 +24,15 @@ final class ShinyProxyApps {
     static final String ADMIN = Audience.ADMINISTRATORS;
 
     private static final String NO_ADMINS = "admin-group";
-    static final String GROUP = "a group of this user was not imported: group names must" + " have 1 to 64 characters (letters, digits and _ . @ -)";
-    static final String HEARTBEAT = "heartbeat-timeout was not imported: a session keeps running after its last" + " page is closed, and stops after 2 hours without user activity or" + " computation. To change this timeout, set idle for the app, such as idle: 30m";
-    static final String VISITORS_HEARTBEAT = "heartbeat-timeout was not imported: an anonymous visitor's session stops one" + " minute after its last page is closed, or after 15 minutes of inactivity. To" + " change the inactivity timeout, set idle for the app, such as idle: 1h";
+    static final String GROUP = "a group of this user was not imported: group names must"
+            + " have 1 to 64 characters (letters, digits and _ . @ -)";
+    static final String HEARTBEAT = "heartbeat-timeout was not imported: a session keeps running after its last"
+            + " page is closed, and stops after 2 hours without user activity or"
+            + " computation. To change this timeout, set idle for the app, such as idle: 30m";
+    static final String VISITORS_HEARTBEAT =
+            "heartbeat-timeout was not imported: an anonymous visitor's session stops one"
+                    + " minute after its last page is closed, or after 15 minutes of inactivity. To"
+                    + " change the inactivity timeout, set idle for the app, such as idle: 1h";
 
     private static final String EXPRESSION_OF_USER =
             "#\\{\\s*proxy\\.(userId|getRuntimeValue\\(['\"]SHINYPROXY_USERNAME['\"]\\))\\s*}";
@@ -35,14 +41,17 @@ final class ShinyProxyApps {
     private static final Pattern OLD_SETTING = Pattern.compile("#+\\s*(- )?\\s*[\\w.-]+:(\\s.*)?");
     private static final long LEAST_MEMORY = 16L << 20;
 
-    private static final String REGISTRY = "was not imported: run docker login, and set node.docker.login to the file that it writes";
-    private static final String PERSONAL = "was not imported: the app has a per-user volume, so each user needs a separate container";
+    private static final String REGISTRY =
+            "was not imported: run docker login, and set node.docker.login to the file that it writes";
+    private static final String PERSONAL =
+            "was not imported: the app has a per-user volume, so each user needs a separate container";
     private static final String NOT_NEEDED = "";
 
     private static final Map<String, String> ADVICE = Map.ofEntries(
             Map.entry(
                     "logo-url",
-                    "was not imported: put the image in the logos directory next to the new" + " settings file and name it after the app, such as 01_hello.png"),
+                    "was not imported: put the image in the logos directory next to the new"
+                            + " settings file and name it after the app, such as 01_hello.png"),
             Map.entry("logo-width", NOT_NEEDED),
             Map.entry("logo-height", NOT_NEEDED),
             Map.entry("logo-style", NOT_NEEDED),
@@ -50,13 +59,16 @@ final class ShinyProxyApps {
             Map.entry("favicon-path", NOT_NEEDED),
             Map.entry(
                     "websocket-reconnection-mode",
-                    "is not supported for container apps; pages reconnect" + " automatically if the app is defined with kind: shiny and a path"),
+                    "is not supported for container apps; pages reconnect"
+                            + " automatically if the app is defined with kind: shiny and a path"),
             Map.entry("template-properties", "is not supported"),
             Map.entry(
                     "kubernetes-pod-patches",
-                    "is not supported: use env and container.volumes to pass variables" + " and files to the container, but do not put secrets in env"),
+                    "is not supported: use env and container.volumes to pass variables"
+                            + " and files to the container, but do not put secrets in env"),
             Map.entry("container-env-file", "was not imported: copy the file's variables to env, except for secrets"),
-            Map.entry("container-privileged", "is not supported: containers never run as root or with extra privileges"),
+            Map.entry(
+                    "container-privileged", "is not supported: containers never run as root or with extra privileges"),
             Map.entry("docker-registry-domain", REGISTRY),
             Map.entry("docker-registry-username", REGISTRY),
             Map.entry("docker-registry-password", REGISTRY),
@@ -143,13 +155,15 @@ final class ShinyProxyApps {
                             ? "the app " + SettingsTree.shown(name) + " was not imported: it has no id"
                             : spec.has("external-url")
                                     ? "the app " + id.get() + " was not imported: it is only a link to another site"
-                                    : "this app was not imported: Carrel supports at most " + SettingsReader.APPS_MOST + " apps");
+                                    : "this app was not imported: Carrel supports at most " + SettingsReader.APPS_MOST
+                                            + " apps");
             return;
         }
         if (!id.equals(AppId.nearest(name)))
             notes.add(
                     where,
-                    "the app " + SettingsTree.shown(name) + " was renamed to " + id.get() + ", because another app has the same name");
+                    "the app " + SettingsTree.shown(name) + " was renamed to " + id.get()
+                            + ", because another app has the same name");
         written.add(id.get());
         comments(where).forEach(yaml::comment);
         yaml.open(id.get().value());
@@ -189,7 +203,8 @@ final class ShinyProxyApps {
                 "set the image of " + id + " in the new settings file: "
                         + (image.isEmpty()
                                 ? "this file does not specify an image"
-                                : "\"" + SettingsTree.shown(image) + "\" is not a valid image name, or uses a value that this file does not define"));
+                                : "\"" + SettingsTree.shown(image)
+                                        + "\" is not a valid image name, or uses a value that this file does not define"));
         if (!image.isEmpty()) yaml.comment("image: " + SettingsTree.shown(image));
         yaml.value("image", ContainerReader.TO_BE_COMPLETED + id);
     }
@@ -237,7 +252,9 @@ final class ShinyProxyApps {
         if (spec.take("target-path").isPresent())
             notes.add(
                     target,
-                    "target-path was not imported: the app receives request paths that start at /, with the" + " public prefix in the X-Forwarded-Prefix header. Apps that do not support this header," + " such as Jupyter, need a separate host name for each session (sessions.domain)");
+                    "target-path was not imported: the app receives request paths that start at /, with the"
+                            + " public prefix in the X-Forwarded-Prefix header. Apps that do not support this header,"
+                            + " such as Jupyter, need a separate host name for each session (sessions.domain)");
         return volumes.stream().anyMatch(volume -> volume.contains("{user}"));
     }
 
@@ -253,7 +270,8 @@ final class ShinyProxyApps {
             else if (!Container.isLabel(name, text) || labels.size() == Container.LABELS_MOST)
                 notes.add(
                         value.where(),
-                        "the label " + SettingsTree.shown(name) + " was not imported: an app can have at most " + Container.LABELS_MOST + " labels, and label names cannot contain spaces");
+                        "the label " + SettingsTree.shown(name) + " was not imported: an app can have at most "
+                                + Container.LABELS_MOST + " labels, and label names cannot contain spaces");
             else labels.put(name, text);
         });
         return labels;
@@ -267,11 +285,14 @@ final class ShinyProxyApps {
             else
                 notes.add(
                         text.where(),
-                        "this volume was not imported: its source must be a directory on" + " the host, and the only supported placeholder is {user}");
+                        "this volume was not imported: its source must be a directory on"
+                                + " the host, and the only supported placeholder is {user}");
             if (isVolume(volume) && volume.contains("{user}"))
                 notes.add(
                         text.where(),
-                        "Carrel does not create per-user volume directories, so each directory must" + " already exist and belong to its user. Alternatively, remove the volume and" + " set files: true to give each user a persistent home directory");
+                        "Carrel does not create per-user volume directories, so each directory must"
+                                + " already exist and belong to its user. Alternatively, remove the volume and"
+                                + " set files: true to give each user a persistent home directory");
         }
         return volumes;
     }
@@ -303,7 +324,8 @@ final class ShinyProxyApps {
             yaml.list("groups", List.of(ADMIN));
             notes.add(
                     strict,
-                    "access-strict-expression was not imported: only administrators" + " can start this app until you set users or groups for it");
+                    "access-strict-expression was not imported: only administrators"
+                            + " can start this app until you set users or groups for it");
             return false;
         }
         Optional<SourcePosition> limited = Stream.of("access-groups", "access-users", "access-expression")
@@ -313,7 +335,8 @@ final class ShinyProxyApps {
         SourcePosition expression = spec.where("access-expression");
         if (spec.take("access-expression").isPresent())
             notes.add(
-                    expression, "access-expression was not imported: set users or groups to control who can start the app");
+                    expression,
+                    "access-expression was not imported: set users or groups to control who can start the app");
         List<String> named = named(spec, "access-groups", "group", ShinyProxyApps::group);
         groups.addAll(named);
         List<String> users = named(
@@ -330,10 +353,14 @@ final class ShinyProxyApps {
         if (usual.anybody())
             notes.add(
                     limited.get(),
-                    "this access rule could not work without authentication: up to ShinyProxy" + " 3.1 the app was open to everyone, and in later versions to no one. Carrel" + " enforces the rule; set visitors: true to open the app to everyone");
+                    "this access rule could not work without authentication: up to ShinyProxy"
+                            + " 3.1 the app was open to everyone, and in later versions to no one. Carrel"
+                            + " enforces the rule; set visitors: true to open the app to everyone");
         if (users.isEmpty() && named.isEmpty()) {
             yaml.list("groups", List.of(ADMIN));
-            notes.add(limited.get(), "none of this app's access rules could be imported," + " so only administrators can start the app");
+            notes.add(
+                    limited.get(),
+                    "none of this app's access rules could be imported," + " so only administrators can start the app");
         }
         return false;
     }
@@ -346,7 +373,9 @@ final class ShinyProxyApps {
             if (fits.isEmpty())
                 notes.add(
                         text.where(),
-                        "the " + what + " \"" + SettingsTree.shown(text.value()) + "\" can no longer start this app, because the name is not valid in Carrel; choose a name" + " of 1 to 64 characters (letters, digits and _ . @ -) that starts with a letter");
+                        "the " + what + " \"" + SettingsTree.shown(text.value())
+                                + "\" can no longer start this app, because the name is not valid in Carrel; choose a name"
+                                + " of 1 to 64 characters (letters, digits and _ . @ -) that starts with a letter");
         }
         return named;
     }
@@ -359,19 +388,23 @@ final class ShinyProxyApps {
                 notes.add(
                         value.where(),
                         SettingsTree.shown(name)
-                                + " looks like a secret and was not imported, because other accounts on the machine can" + " read environment variables; have the app read the secret from a file in a volume");
+                                + " looks like a secret and was not imported, because other accounts on the machine can"
+                                + " read environment variables; have the app read the secret from a file in a volume");
             else if (text.matches(EXPRESSION_OF_USER))
                 notes.add(
                         value.where(),
-                        SettingsTree.shown(name) + " was not imported: the app can read the user name from SHINYPROXY_USERNAME");
+                        SettingsTree.shown(name)
+                                + " was not imported: the app can read the user name from SHINYPROXY_USERNAME");
             else if (text.contains("#{") || text.contains("${"))
                 notes.add(
                         value.where(),
-                        "this variable was not imported: it uses a value that this file does" + " not define; add the variable to env with its final value");
+                        "this variable was not imported: it uses a value that this file does"
+                                + " not define; add the variable to env with its final value");
             else if (!AppReader.isVariable(name))
                 notes.add(
                         value.where(),
-                        SettingsTree.shown(name) + " was not imported: variable names can only contain letters, digits and _");
+                        SettingsTree.shown(name)
+                                + " was not imported: variable names can only contain letters, digits and _");
             else environment.put(name, text);
         });
         if (environment.isEmpty()) return;
@@ -398,7 +431,8 @@ final class ShinyProxyApps {
         if (most.isEmpty())
             notes.add(
                     limitAt,
-                    "this app has no memory limit, as in ShinyProxy, so one session can use all available" + " memory; set a limit such as memory-limit: 4G to stop only the session that exceeds it");
+                    "this app has no memory limit, as in ShinyProxy, so one session can use all available"
+                            + " memory; set a limit such as memory-limit: 4G to stop only the session that exceeds it");
         spec.text("container-cpu-request").flatMap(ShinyProxyApps::cores).ifPresent(share -> yaml.value("cpu", share));
         spec.text("container-cpu-limit")
                 .flatMap(ShinyProxyApps::cores)

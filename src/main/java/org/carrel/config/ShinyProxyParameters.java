@@ -82,7 +82,8 @@ final class ShinyProxyParameters {
         else
             notes.add(
                     where,
-                    "the parameter " + SettingsTree.shown(id) + " was not imported: add it to the app's choices, with a" + " first option that is available to all users");
+                    "the parameter " + SettingsTree.shown(id) + " was not imported: add it to the app's choices, with a"
+                            + " first option that is available to all users");
     }
 
     /// By the id of the parameter and by value, in their order.
@@ -91,7 +92,8 @@ final class ShinyProxyParameters {
         if (sets.size() > 1 && definitions.size() > 1)
             notes.add(
                     sets.get(1).where(),
-                    "restrictions on combinations of parameter values were" + " not imported: users can choose any combination");
+                    "restrictions on combinations of parameter values were"
+                            + " not imported: users can choose any combination");
         for (SpringSection set : sets) {
             SpringSection access = set.section("access-control");
             boolean isLimited = access.has("groups") || access.has("users") || access.has("expression");

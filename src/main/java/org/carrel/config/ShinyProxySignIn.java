@@ -78,7 +78,8 @@ final class ShinyProxySignIn {
         if (issuer.isEmpty())
             notes.add(
                     where,
-                    "the issuer URL is a guess; check it against the `issuer` field in" + " the identity provider's /.well-known/openid-configuration");
+                    "the issuer URL is a guess; check it against the `issuer` field in"
+                            + " the identity provider's /.well-known/openid-configuration");
         said.text("client-id").ifPresent(id -> yaml.value("client-id", id));
         secret(yaml, "client-secret", "client-secret-file", "openid-secret");
         List<String> scopes = new ArrayList<>(List.of("openid", "email"));
@@ -114,7 +115,8 @@ final class ShinyProxySignIn {
                 && said.text("starttls").isEmpty())
             notes.add(
                     where,
-                    "ShinyProxy sent passwords to the LDAP server unencrypted, but Carrel uses StartTLS;" + " if the server does not support StartTLS, use ldaps:// or set insecure: true");
+                    "ShinyProxy sent passwords to the LDAP server unencrypted, but Carrel uses StartTLS;"
+                            + " if the server does not support StartTLS, use ldaps:// or set insecure: true");
     }
 
     private static String below(Optional<String> place, String base) {
@@ -127,7 +129,9 @@ final class ShinyProxySignIn {
         SourcePosition at = said.where(key);
         if (said.take(key).isEmpty()) return;
         yaml.value(fileKey, file);
-        notes.add(at, key + " was not copied: save it in the file " + file + " next to carrel.yaml, readable only by root");
+        notes.add(
+                at,
+                key + " was not copied: save it in the file " + file + " next to carrel.yaml, readable only by root");
     }
 
     /// Upper case meant nothing there either.

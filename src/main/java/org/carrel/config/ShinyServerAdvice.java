@@ -11,17 +11,18 @@ import org.carrel.config.ShinyServerText.Directive;
 
 /// What is told of each directive that isn't carried over, or not wholly.
 final class ShinyServerAdvice {
-    static final String NO_LIST =
-            "apps have new URLs (/app/NAME), and anonymous visitors do not see a list of" + " apps; share the new links, or redirect the old URLs in a reverse proxy";
+    static final String NO_LIST = "apps have new URLs (/app/NAME), and anonymous visitors do not see a list of"
+            + " apps; share the new links, or redirect the old URLs in a reverse proxy";
     static final String FRAMES = "other sites can embed an app only if they are listed in the app's embed setting";
-    static final String ERRORS =
-            "users now see an app's full R error messages; to hide them as" + " before, set options(shiny.sanitize.errors = TRUE) in the app";
+    static final String ERRORS = "users now see an app's full R error messages; to hide them as"
+            + " before, set options(shiny.sanitize.errors = TRUE) in the app";
 
     private static final String LOGS = "was not imported: use carrel logs to view a session's output";
     private static final String SOCKJS = "is not supported: pages always connect to their app with WebSockets";
-    private static final String HOMES =
-            "was not imported: add each user app that you want to keep to the" + " apps section, with a path that other accounts can read";
-    private static final String SIGN_IN = "was not imported: add users with carrel user add NAME, or set up sign-in.providers";
+    private static final String HOMES = "was not imported: add each user app that you want to keep to the"
+            + " apps section, with a path that other accounts can read";
+    private static final String SIGN_IN =
+            "was not imported: add users with carrel user add NAME, or set up sign-in.providers";
 
     /// what has its place in the new settings, is told where that is written, or is missed by nobody
     private static final Set<String> CARRIED = Set.of(
@@ -47,7 +48,8 @@ final class ShinyServerAdvice {
     private static final Map<String, String> ADVICE = Map.ofEntries(
             Map.entry(
                     "run_as",
-                    "was not imported: when Carrel is started as root, each session runs as a" + " separate system user with read-only access to the app's files"),
+                    "was not imported: when Carrel is started as root, each session runs as a"
+                            + " separate system user with read-only access to the app's files"),
             Map.entry("log_dir", LOGS),
             Map.entry("preserve_logs", LOGS),
             Map.entry("log_file_mode", LOGS),
@@ -59,7 +61,8 @@ final class ShinyServerAdvice {
             Map.entry("redirect", "was not imported: set up the redirect in a reverse proxy"),
             Map.entry(
                     "app_idle_timeout",
-                    "was not imported: the R process stops one minute after the last visitor" + " leaves; to keep a process ready, set warm: {min-free: 1} for the app"),
+                    "was not imported: the R process stops one minute after the last visitor"
+                            + " leaves; to keep a process ready, set warm: {min-free: 1} for the app"),
             Map.entry("http_keepalive_timeout", "was not imported: use limits.keep-alive instead"),
             Map.entry("sockjs_heartbeat_delay", SOCKJS),
             Map.entry("sockjs_disconnect_delay", SOCKJS),
@@ -67,15 +70,21 @@ final class ShinyServerAdvice {
             Map.entry("disable_protocols", SOCKJS + "; reverse proxies must allow WebSocket connections"),
             Map.entry("google_analytics_id", "is not supported: add the tracking tag to the app's own page"),
             Map.entry("template_dir", "is not supported: Carrel's pages cannot be replaced with templates"),
-            Map.entry("bookmark_state_dir", "was not imported: bookmarks saved by Shiny Server are not moved to Carrel"),
-            Map.entry("allow_app_override", "is not supported: Carrel does not read" + " .shiny_app.conf; put those settings in the apps section"),
+            Map.entry(
+                    "bookmark_state_dir", "was not imported: bookmarks saved by Shiny Server are not moved to Carrel"),
+            Map.entry(
+                    "allow_app_override",
+                    "is not supported: Carrel does not read"
+                            + " .shiny_app.conf; put those settings in the apps section"),
             Map.entry("python", "was not imported: specify the Python interpreter in the app's command"),
             Map.entry(
                     "utilization_scheduler",
-                    "was imported without its load factor: a new R process" + " starts only when the existing ones are full"),
+                    "was imported without its load factor: a new R process"
+                            + " starts only when the existing ones are full"),
             Map.entry(
                     "ssl",
-                    "was not imported: set tls: {certificate: FILE, key:" + " FILE} with PEM files, and listen: 0.0.0.0:443"),
+                    "was not imported: set tls: {certificate: FILE, key:"
+                            + " FILE} with PEM files, and listen: 0.0.0.0:443"),
             Map.entry("admin", "is not needed: administrators can see all sessions in the portal"),
             Map.entry("directory_index", NO_LIST),
             Map.entry("sanitize_errors", ERRORS));

@@ -67,7 +67,8 @@ final class ShinyServerApps {
 
     private void locations(ShinyServerScope scope) {
         for (Directive inner : scope.self().inner()) if (inner.is("location")) locations(scope.below(inner));
-        if (scope.isVain()) note(scope.self(), "this location has no apps, because it has neither site_dir nor app_dir");
+        if (scope.isVain())
+            note(scope.self(), "this location has no apps, because it has neither site_dir nor app_dir");
         scope.own("app_dir").ifPresent(said -> path(said).ifPresent(path -> app(scope, said, path, scope.path())));
         scope.own("site_dir").ifPresent(said -> path(said).ifPresent(root -> site(scope, said, root)));
     }
@@ -84,19 +85,25 @@ final class ShinyServerApps {
             if (absent.isEmpty()) absent = Optional.of(root);
             note(
                     said,
-                    root + " does not exist on this machine. Run the import on the" + " machine that has the apps to get an entry for each app"
+                    root + " does not exist on this machine. Run the import on the"
+                            + " machine that has the apps to get an entry for each app"
                             + (absent.get().equals(root)
-                                    ? "; until then, any app that you put in this directory is" + " available to signed-in users (apps-directory)"
+                                    ? "; until then, any app that you put in this directory is"
+                                            + " available to signed-in users (apps-directory)"
                                     : ""));
             return;
         }
         ShinyServerSite site = ShinyServerSite.of(root);
         for (Path left : site.left())
-            note(said, left + " was not scanned, because it is not readable or is" + " nested too deeply; add its apps to the apps section");
+            note(
+                    said,
+                    left + " was not scanned, because it is not readable or is"
+                            + " nested too deeply; add its apps to the apps section");
         note(
                 said,
                 (site.apps().isEmpty() ? root + " contains no apps yet; apps" : "apps")
-                        + " that you add to this site_dir later need their own entry in the apps" + " section; use a reverse proxy to serve static files such as index.html");
+                        + " that you add to this site_dir later need their own entry in the apps"
+                        + " section; use a reverse proxy to serve static files such as index.html");
         for (Path app : site.apps()) {
             String below = root.relativize(app).toString();
             String address =
@@ -132,13 +139,16 @@ final class ShinyServerApps {
     private Optional<String> obstacle(Path path, Optional<AppId> id) {
         if (written.size() == SettingsReader.APPS_MOST)
             return Optional.of("Carrel supports at most " + SettingsReader.APPS_MOST + " apps");
-        if (id.isEmpty()) return Optional.of("an app name must contain letters or digits; add the" + " app to the apps section under a valid name");
+        if (id.isEmpty())
+            return Optional.of("an app name must contain letters or digits; add the"
+                    + " app to the apps section under a valid name");
         return switch (ShinyServerSite.programIn(path)) {
             case PYTHON ->
-                Optional.of(
-                        "it is a Shiny for Python app; add it with kind: web and" + " command: [shiny, run, --port, \"{port}\", app.py]");
+                Optional.of("it is a Shiny for Python app; add it with kind: web and"
+                        + " command: [shiny, run, --port, \"{port}\", app.py]");
             case QUARTO ->
-                Optional.of("it is a Quarto document; add it with kind: web and command:" + " [quarto, serve, FILE.qmd, --port, \"{port}\", --no-browser]");
+                Optional.of("it is a Quarto document; add it with kind: web and command:"
+                        + " [quarto, serve, FILE.qmd, --port, \"{port}\", --no-browser]");
             case SHINY, NONE -> Optional.empty();
         };
     }
@@ -199,7 +209,9 @@ final class ShinyServerApps {
             note(groups.get(), "users can start these apps if they match either required_user or required_group");
         if (!names.isEmpty() || !teams.isEmpty()) return;
         yaml.list("groups", List.of(Audience.ADMINISTRATORS));
-        note(users.or(() -> groups).get(), "none of the users or groups could be imported, so only administrators can start these apps");
+        note(
+                users.or(() -> groups).get(),
+                "none of the users or groups could be imported, so only administrators can start these apps");
     }
 
     private List<String> fitting(Optional<Directive> said, Function<String, Optional<String>> fit) {
@@ -210,8 +222,8 @@ final class ShinyServerApps {
                             all::add,
                             () -> note(
                                     said.get(),
-                                    SettingsTree.shown(word)
-                                            + " was not imported: names must have 1 to 64 characters" + " (letters, digits and _ . @ -) and start with a letter or _"));
+                                    SettingsTree.shown(word) + " was not imported: names must have 1 to 64 characters"
+                                            + " (letters, digits and _ . @ -) and start with a letter or _"));
         return all;
     }
 

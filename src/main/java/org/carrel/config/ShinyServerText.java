@@ -66,19 +66,21 @@ final class ShinyServerText {
 
     /// @param of whose braces these are; empty: the file itself
     private List<Directive> section(Optional<Word> of, int depth) throws Unreadable {
-        if (depth > DEPTH_MOST) throw new Unreadable(line, "blocks are nested more than " + DEPTH_MOST + " levels deep");
+        if (depth > DEPTH_MOST)
+            throw new Unreadable(line, "blocks are nested more than " + DEPTH_MOST + " levels deep");
         List<Directive> all = new ArrayList<>();
         while (true) {
             Optional<Word> first = next();
             if (first.isEmpty() && of.isPresent())
                 throw new Unreadable(
-                        of.get().line(),
-                        "the " + SettingsTree.shown(of.get().text()) + " block has no closing }");
+                        of.get().line(), "the " + SettingsTree.shown(of.get().text()) + " block has no closing }");
             if (first.isEmpty()) return all;
             Word name = first.get();
             if (name.is("}") && of.isPresent()) return all;
-            if (name.is("}")) throw new Unreadable(name.line(), "unexpected }; check for an extra } on or above this line");
-            if (name.is("{")) throw new Unreadable(name.line(), "unexpected {; a block must start with a name such as server");
+            if (name.is("}"))
+                throw new Unreadable(name.line(), "unexpected }; check for an extra } on or above this line");
+            if (name.is("{"))
+                throw new Unreadable(name.line(), "unexpected {; a block must start with a name such as server");
             if (name.is(";")) continue;
             if (++directives > DIRECTIVES_MOST)
                 throw new Unreadable(name.line(), "the file has more than " + DIRECTIVES_MOST + " directives");
@@ -149,7 +151,8 @@ final class ShinyServerText {
             if (text.charAt(at) == '\n') line++;
             word.append(text.charAt(at));
         }
-        if (at == text.length()) throw new Unreadable(begun, "a quoted string starts on this line but has no closing quote");
+        if (at == text.length())
+            throw new Unreadable(begun, "a quoted string starts on this line but has no closing quote");
         at++;
         return new Word(word.toString(), true, begun);
     }

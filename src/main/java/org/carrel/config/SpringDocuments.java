@@ -43,7 +43,8 @@ final class SpringDocuments {
             else
                 notes.add(
                         condition.get().where(),
-                        "the settings for the profile " + SettingsTree.shown(String.join(", ", words(condition))) + " were not imported; use --profile NAME to include them");
+                        "the settings for the profile " + SettingsTree.shown(String.join(", ", words(condition)))
+                                + " were not imported; use --profile NAME to include them");
         }
         return all;
     }

@@ -139,14 +139,18 @@ final class SpringSection {
                 if (value instanceof Text text) named.put(name, filled(text));
                 else
                     notes.add(
-                            value.where(), SettingsTree.shown(name) + " was not imported: its value is not a simple string");
+                            value.where(),
+                            SettingsTree.shown(name) + " was not imported: its value is not a simple string");
             });
         return named;
     }
 
     private Optional<String> finished(String key, SourcePosition at, String text) {
         if (!text.contains("${") && !text.contains("#{")) return Optional.of(text);
-        notes.add(at, key + " was not imported: it contains an expression; enter" + " the final value in the new settings file");
+        notes.add(
+                at,
+                key + " was not imported: it contains an expression; enter"
+                        + " the final value in the new settings file");
         return Optional.empty();
     }
 

@@ -133,7 +133,8 @@ final class YamlTree {
             findings.error(where, "invalid YAML: " + broken.getProblem() + context + hard(text, mark));
         } catch (YAMLException broken) {
             findings.error(
-                    SourcePosition.of(named), "invalid YAML: " + SettingsTree.shown(String.valueOf(broken.getMessage())));
+                    SourcePosition.of(named),
+                    "invalid YAML: " + SettingsTree.shown(String.valueOf(broken.getMessage())));
         }
         return List.of();
     }
@@ -166,7 +167,8 @@ final class YamlTree {
         if (depth > DEPTH_MOST) throw new Stop(where, "values are nested more than " + DEPTH_MOST + " levels deep");
         if (event instanceof AliasEvent alias) {
             SettingsTree meant = anchors.get(alias.getAnchor());
-            if (meant == null) throw new Stop(where, "the YAML alias \"*" + alias.getAnchor() + "\" is undefined or refers to itself");
+            if (meant == null)
+                throw new Stop(where, "the YAML alias \"*" + alias.getAnchor() + "\" is undefined or refers to itself");
             return meant;
         }
         SettingsTree settingsTree = switch (event) {
@@ -203,7 +205,8 @@ final class YamlTree {
                 findings.error(keyWhere, "a key must be a string, not " + key.shape());
             } else if (text.value().equals("<<") && !text.quoted()) {
                 if (lenient) taken.add(value);
-                else findings.error(keyWhere, "YAML merge keys (\"<<\") are not supported; repeat the settings instead");
+                else
+                    findings.error(keyWhere, "YAML merge keys (\"<<\") are not supported; repeat the settings instead");
             } else if (values.containsKey(text.value())) {
                 findings.error(
                         keyWhere,
@@ -225,7 +228,8 @@ final class YamlTree {
         switch (other) {
             case Fields fields -> {
                 parts += fields.values().size();
-                if (parts > PARTS_MOST) throw new Stop(fields.where(), "the file has more than " + PARTS_MOST + " values");
+                if (parts > PARTS_MOST)
+                    throw new Stop(fields.where(), "the file has more than " + PARTS_MOST + " values");
                 fields.values().forEach((key, value) -> {
                     if (values.putIfAbsent(key, value) == null)
                         places.put(key, fields.keyWhere().getOrDefault(key, value.where()));

@@ -8,6 +8,7 @@ public final class FileTimeoutException extends IOException {
     private static final long serialVersionUID = 1;
 
     FileTimeoutException(Path path) {
-        super("the disk or file server for " + path.normalize() + " is not responding; try again later, or contact your administrator");
+        super("the disk or file server for " + path.normalize()
+                + " is not responding; try again later, or contact your administrator");
     }
 }

@@ -75,7 +75,8 @@ public final class OutgoingBytes implements AutoCloseable {
     public synchronized Piece piece(long wanted) throws IOException, InterruptedException {
         askedNanos = System.nanoTime();
         if (wanted == number) return last;
-        if (wanted != number + 1 || last.last()) throw new IOException("chunk " + wanted + " was requested out of order");
+        if (wanted != number + 1 || last.last())
+            throw new IOException("chunk " + wanted + " was requested out of order");
         Piece next = next();
         number = wanted;
         last = next;
@@ -93,7 +94,8 @@ public final class OutgoingBytes implements AutoCloseable {
             }
             if (hasEnded) throw new IOException(broken.orElseThrow());
             if (System.nanoTime() < deadline) continue;
-            if (WAIT.multipliedBy(++empty).compareTo(patience) >= 0) throw new IOException("the disk is not responding");
+            if (WAIT.multipliedBy(++empty).compareTo(patience) >= 0)
+                throw new IOException("the disk is not responding");
             return new Piece(new byte[0], false, "", List.of());
         }
     }

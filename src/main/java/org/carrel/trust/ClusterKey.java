@@ -68,7 +68,9 @@ public final class ClusterKey {
     /// @throws IOException when there is something already: a key is never written over
     public static void make(Path directory, ClusterName cluster, Instant now) throws IOException {
         if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS))
-            throw new IOException(directory + " already exists and was not changed; to create a key for a new cluster, move" + " this directory away first, or choose another directory with --key DIR");
+            throw new IOException(
+                    directory + " already exists and was not changed; to create a key for a new cluster, move"
+                            + " this directory away first, or choose another directory with --key DIR");
         KeyPair keys = Certificates.newKeys();
         byte[] secret = new byte[SECRET_BYTES];
         new SecureRandom().nextBytes(secret);
@@ -116,8 +118,9 @@ public final class ClusterKey {
     /// @throws IOException when anything is missing, damaged or open to others; the message says what to do
     public static ClusterKey open(Path directory) throws IOException {
         if (!Files.isDirectory(directory))
-            throw new IOException("the cluster key " + directory + " does not exist; copy the directory from another node, or" + " create a key for a new cluster with: carrel init --key "
-                    + directory);
+            throw new IOException(
+                    "the cluster key " + directory + " does not exist; copy the directory from another node, or"
+                            + " create a key for a new cluster with: carrel init --key " + directory);
         SecretFiles.checkOurs(directory, "-R u=rwX,go=");
         X509Certificate certificate = certificate(directory.resolve("ca.crt"));
         ClusterName cluster = name(certificate, directory.resolve("ca.crt"));
@@ -199,8 +202,7 @@ public final class ClusterKey {
 
     /// @throws IllegalStateException where this machine was given nothing for it
     public byte[] derive(String purpose) {
-        return derived(purpose)
-                .orElseThrow(() -> new IllegalStateException("this node has no key for " + purpose));
+        return derived(purpose).orElseThrow(() -> new IllegalStateException("this node has no key for " + purpose));
     }
 
     private static byte[] derive(byte[] secret, String purpose) {
@@ -219,7 +221,8 @@ public final class ClusterKey {
 
     /// @throws IllegalStateException when it can't sign: see `canSign`
     PrivateKey key() {
-        return key.orElseThrow(() -> new IllegalStateException("this node does not have the cluster's private key and cannot sign"));
+        return key.orElseThrow(
+                () -> new IllegalStateException("this node does not have the cluster's private key and cannot sign"));
     }
 
     /// for a node that joins; as secret as the files
@@ -256,7 +259,8 @@ public final class ClusterKey {
         try {
             byte[] secret =
                     Base64.getDecoder().decode(new String(SecretFiles.read(file), StandardCharsets.US_ASCII).strip());
-            if (secret.length != SECRET_BYTES) throw new IllegalArgumentException("unexpected length: " + secret.length);
+            if (secret.length != SECRET_BYTES)
+                throw new IllegalArgumentException("unexpected length: " + secret.length);
             return secret;
         } catch (IllegalArgumentException damaged) {
             throw new IOException(again(file + " is damaged (" + damaged.getMessage() + ")"), damaged);
@@ -272,8 +276,7 @@ public final class ClusterKey {
                 throw new IllegalArgumentException("unexpected subject: " + subject);
             return new ClusterName(subject.substring("CN=".length()));
         } catch (IllegalArgumentException other) {
-            throw new IOException(
-                    again(file + " is not a cluster certificate (" + other.getMessage() + ")"), other);
+            throw new IOException(again(file + " is not a cluster certificate (" + other.getMessage() + ")"), other);
         }
     }
 

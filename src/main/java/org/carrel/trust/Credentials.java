@@ -93,8 +93,11 @@ record Credentials(PrivateKey key, X509Certificate certificate, Optional<Peer> s
         } catch (GeneralSecurityException foreign) {
             return Optional.of("the certificate was signed with a different cluster key");
         }
-        if (self.isEmpty() || !self.get().node().equals(node)) return Optional.of("the certificate belongs to a different node");
+        if (self.isEmpty() || !self.get().node().equals(node))
+            return Optional.of("the certificate belongs to a different node");
         if (self.get().roles().isEmpty()) return Optional.of("the certificate has no role");
-        return Pem.matches(key, certificate.getPublicKey()) ? Optional.empty() : Optional.of("the certificate does not match the private key");
+        return Pem.matches(key, certificate.getPublicKey())
+                ? Optional.empty()
+                : Optional.of("the certificate does not match the private key");
     }
 }

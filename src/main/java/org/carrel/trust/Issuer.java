@@ -64,7 +64,8 @@ public final class Issuer {
         if (node.equals(self) || isAlive.test(node))
             throw new IllegalArgumentException("a node with this ID is already in the cluster");
         if (shutOut.isOut(node))
-            throw new IllegalArgumentException("this node has been revoked; to allow it to join again, run: carrel forget " + node + " --undo");
+            throw new IllegalArgumentException(
+                    "this node has been revoked; to allow it to join again, run: carrel forget " + node + " --undo");
         Invitations.Answer answer = invitations.redeem(id, secret);
         if (answer != Invitations.Answer.GOOD) return new Admitted.Refused(answer);
         Peer invited = new Peer(node, invitations.roles(id));

@@ -25,7 +25,9 @@ public record JoinToken(String fingerprint, String id, String secret, Instant ex
         require(fingerprint.matches("[0-9a-f]{64}"), "invalid fingerprint");
         require(id.matches("[0-9a-f]{8}") && secret.matches("[0-9a-f]{32}"), "invalid invitation ID or secret");
         doors = List.copyOf(doors);
-        require(!doors.isEmpty() && doors.size() <= DOORS_MOST, "a join token must contain 1 to " + DOORS_MOST + " peer addresses");
+        require(
+                !doors.isEmpty() && doors.size() <= DOORS_MOST,
+                "a join token must contain 1 to " + DOORS_MOST + " peer addresses");
         for (String door : doors) require(door.matches("[!-~]{1,253}:\\d{1,5}"), "invalid peer address");
     }
 
@@ -60,7 +62,8 @@ public record JoinToken(String fingerprint, String id, String secret, Instant ex
                     Instant.ofEpochSecond(Long.parseLong(words[4])),
                     List.of(words).subList(5, words.length));
         } catch (RuntimeException damaged) {
-            throw new IllegalArgumentException("the join token is damaged or incomplete; copy the whole line again", damaged);
+            throw new IllegalArgumentException(
+                    "the join token is damaged or incomplete; copy the whole line again", damaged);
         }
     }
 

@@ -88,7 +88,8 @@ public final class Newcomer {
             throw new IOException("the response is from a cluster that does not match the join token");
         Optional<String> unfit = mine.unfit(authority, identity.id());
         if (unfit.isPresent()) throw new IOException("received an unusable certificate: " + unfit.get());
-        if (secret.length != ClusterKey.SECRET_BYTES) throw new IOException("the response does not contain the cluster secret");
+        if (secret.length != ClusterKey.SECRET_BYTES)
+            throw new IOException("the response does not contain the cluster secret");
         mine.keep(nodeDirectory);
         boolean whole = mine.invitedFor().contains(Role.GATEWAY);
         ClusterKey.makeJoined(keyDirectory, authority, secret, whole, issuers);

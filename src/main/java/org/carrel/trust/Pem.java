@@ -103,6 +103,7 @@ final class Pem {
         } catch (IOException | RuntimeException cutOff) {
             throw new IOException(file + " is damaged or incomplete (" + cutOff.getMessage() + ")", cutOff);
         }
-        throw new IOException(file + " contains no " + type + " block in PEM format; the file is damaged or is the wrong file");
+        throw new IOException(
+                file + " contains no " + type + " block in PEM format; the file is damaged or is the wrong file");
     }
 }

@@ -63,8 +63,8 @@ public record Reader(int uid, int gid) {
         String path = word(step.path());
         if (step.test().equals("-x"))
             return "is not accessible to Carrel, which runs as user " + uid + "; run: chmod o+x " + path;
-        return "is not readable by Carrel, which runs as user " + uid + "; run: chgrp " + gid + " " + path + " && chmod g+r"
-                + (Files.isDirectory(step.path()) ? "x " : " ") + path;
+        return "is not readable by Carrel, which runs as user " + uid + "; run: chgrp " + gid + " " + path
+                + " && chmod g+r" + (Files.isDirectory(step.path()) ? "x " : " ") + path;
     }
 
     /// Each directory on the way, also those that links lead through, and the file itself.

@@ -42,10 +42,14 @@ final class SecretFiles {
         int me = (int) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
         int owner = (int) Files.getAttribute(path, "unix:uid");
         if (owner != me)
-            throw new IOException(path + " is owned by " + found.owner().getName() + ", but Carrel runs as " + System.getProperty("user.name") + "; run: chown -R " + System.getProperty("user.name") + " " + path);
+            throw new IOException(path + " is owned by " + found.owner().getName() + ", but Carrel runs as "
+                    + System.getProperty("user.name") + "; run: chown -R " + System.getProperty("user.name") + " "
+                    + path);
         boolean alone =
                 found.permissions().stream().allMatch(right -> right.name().startsWith("OWNER_"));
         if (!alone)
-            throw new IOException(path + " is accessible to other users (" + PosixFilePermissions.toString(found.permissions()) + "); run: chmod " + mode + " " + path + ". If the key may have been exposed, create a new key for all nodes with `carrel init`");
+            throw new IOException(path + " is accessible to other users ("
+                    + PosixFilePermissions.toString(found.permissions()) + "); run: chmod " + mode + " " + path
+                    + ". If the key may have been exposed, create a new key for all nodes with `carrel init`");
     }
 }

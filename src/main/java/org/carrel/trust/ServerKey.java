@@ -82,7 +82,8 @@ public record ServerKey(PrivateKey key, List<X509Certificate> chain) {
         } catch (CertificateException | IOException broken) {
             throw new UnusableException(file, "does not contain a valid certificate: " + broken.getMessage());
         }
-        throw new UnusableException(file, "does not contain a certificate; the file should start with -----BEGIN CERTIFICATE-----");
+        throw new UnusableException(
+                file, "does not contain a certificate; the file should start with -----BEGIN CERTIFICATE-----");
     }
 
     private static PrivateKey secret(Path file, String algorithm) throws UnusableException {
@@ -93,7 +94,8 @@ public record ServerKey(PrivateKey key, List<X509Certificate> chain) {
             byte[] der = Base64.getMimeDecoder().decode(found.group(1));
             return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(der));
         } catch (GeneralSecurityException | IllegalArgumentException broken) {
-            throw new UnusableException(file, "does not contain the " + algorithm + " key that the certificate requires");
+            throw new UnusableException(
+                    file, "does not contain the " + algorithm + " key that the certificate requires");
         }
     }
 
@@ -101,7 +103,8 @@ public record ServerKey(PrivateKey key, List<X509Certificate> chain) {
         if (text.contains("BEGIN ENCRYPTED PRIVATE KEY"))
             return "is protected by a password; remove the password with: openssl pkcs8 -in " + file + " -out NEW";
         if (text.contains("BEGIN RSA PRIVATE KEY") || text.contains("BEGIN EC PRIVATE KEY"))
-            return "uses an older key format; convert the key to PKCS" + " #8 with: openssl pkcs8 -topk8 -nocrypt -in " + file + " -out NEW";
+            return "uses an older key format; convert the key to PKCS" + " #8 with: openssl pkcs8 -topk8 -nocrypt -in "
+                    + file + " -out NEW";
         return "does not contain a private key; the file should start with -----BEGIN PRIVATE KEY-----";
     }
 

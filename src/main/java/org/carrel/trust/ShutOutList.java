@@ -99,11 +99,13 @@ public final class ShutOutList {
     private Word parsed(String line) throws IOException {
         String[] parts = line.split(" ", -1);
         try {
-            if (parts.length != 5 || !parts[2].matches("out|in")) throw new IllegalArgumentException("expected five fields");
+            if (parts.length != 5 || !parts[2].matches("out|in"))
+                throw new IllegalArgumentException("expected five fields");
             return new Word(new NodeId(parts[0]), parts[4], Long.parseLong(parts[1]), parts[2].equals("out"), parts[3]);
         } catch (IllegalArgumentException damaged) {
             throw new IOException(
-                    file + " is damaged; delete it, and this node will fetch the list of revoked nodes from its peers", damaged);
+                    file + " is damaged; delete it, and this node will fetch the list of revoked nodes from its peers",
+                    damaged);
         }
     }
 
@@ -150,7 +152,8 @@ public final class ShutOutList {
         synchronized (saying) {
             Word before = words.get(node);
             Word word = signed(node, name, Math.max(time.millis(), before == null ? 0 : before.at() + 1), out);
-            if (!take(List.of(word))) throw new IllegalStateException("the list of revoked nodes can have at most " + MOST + " entries");
+            if (!take(List.of(word)))
+                throw new IllegalStateException("the list of revoked nodes can have at most " + MOST + " entries");
             return word;
         }
     }
@@ -174,7 +177,8 @@ public final class ShutOutList {
         if (told.size() > MOST) throw new IllegalArgumentException("received more than " + MOST + " node revocations");
         for (Word word : news)
             if (!isSigned(word))
-                throw new IllegalArgumentException("the revocation entry for " + word.node() + " is not signed with the cluster key");
+                throw new IllegalArgumentException(
+                        "the revocation entry for " + word.node() + " is not signed with the cluster key");
         if (!take(news)) log.error("could not apply all node revocations, because the list is full most={}", MOST);
     }
 
@@ -197,9 +201,7 @@ public final class ShutOutList {
                 }
                 next.put(word.node(), word);
                 log.warn(
-                        word.out()
-                                ? "node revoked node_id={} node={}"
-                                : "node revocation lifted node_id={} node={}",
+                        word.out() ? "node revoked node_id={} node={}" : "node revocation lifted node_id={} node={}",
                         word.node(),
                         word.name());
             }

@@ -69,9 +69,16 @@ public final class Trust implements AutoCloseable {
                     : Credentials.make(directory, key, identity.id(), this.roles, now);
         else {
             this.credentials = kept.filter(it -> !it.isOver(now))
-                    .orElseThrow(() -> new IOException("this node joined with a token, but its certificate is no longer valid:" + " either it could not be renewed for 90 days, or it was copied from another" + " machine. To join again, move the key directory away, run carrel invite on a" + " node that has the cluster key, then run carrel join on this node"));
+                    .orElseThrow(() ->
+                            new IOException("this node joined with a token, but its certificate is no longer valid:"
+                                    + " either it could not be renewed for 90 days, or it was copied from another"
+                                    + " machine. To join again, move the key directory away, run carrel invite on a"
+                                    + " node that has the cluster key, then run carrel join on this node"));
             if (!credentials.invitedFor().containsAll(this.roles))
-                throw new IOException("this node was invited as " + words(credentials.invitedFor()) + " and cannot run as " + words(this.roles) + ". Start it with carrel up --roles " + words(credentials.invitedFor()) + " (or set node.roles), or move the key directory away and" + " join again with a token from carrel invite --roles " + words(this.roles));
+                throw new IOException("this node was invited as " + words(credentials.invitedFor())
+                        + " and cannot run as " + words(this.roles) + ". Start it with carrel up --roles "
+                        + words(credentials.invitedFor()) + " (or set node.roles), or move the key directory away and"
+                        + " join again with a token from carrel invite --roles " + words(this.roles));
         }
         this.issuer = key.canSign()
                 ? Optional.of(new Issuer(
@@ -185,7 +192,8 @@ public final class Trust implements AutoCloseable {
                         validUntil(),
                         failed.toString(),
                         key.canSign()
-                                ? "free up disk space, or make sure that " + directory + " is owned by the user that Carrel runs as"
+                                ? "free up disk space, or make sure that " + directory
+                                        + " is owned by the user that Carrel runs as"
                                 : "start a node that has the cluster key");
             renewalFails = true;
         }
@@ -198,8 +206,8 @@ public final class Trust implements AutoCloseable {
         Credentials fresh = new Credentials(keys.getPrivate(), signed);
         Optional<String> unfit = fresh.unfit(key.certificate(), identity.id());
         if (unfit.isPresent() || isDue(fresh, now))
-            throw new IOException(
-                    "received an unusable certificate: " + unfit.orElse("the certificate is already due for renewal or has different roles"));
+            throw new IOException("received an unusable certificate: "
+                    + unfit.orElse("the certificate is already due for renewal or has different roles"));
         fresh.keep(directory);
         log.info(
                 "node certificate renewed by another node roles={} until={}",

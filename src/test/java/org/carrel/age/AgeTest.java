@@ -90,7 +90,8 @@ class AgeTest {
 
     @Test
     void a_slip_in_a_key_is_noticed() {
-        assertThatThrownBy(() -> Lock.of(PUBLIC.replace("87tfsn", "87tfsm"))).hasMessageContaining("incorrect checksum");
+        assertThatThrownBy(() -> Lock.of(PUBLIC.replace("87tfsn", "87tfsm")))
+                .hasMessageContaining("incorrect checksum");
         assertThatThrownBy(() -> Lock.of("ssh-ed25519 AAAA")).hasMessageContaining("a public key such as age1…");
         assertThatThrownBy(() -> AgeKey.parse("# nothing\n")).hasMessageContaining("the file contains no key");
     }

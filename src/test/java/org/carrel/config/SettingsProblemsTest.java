@@ -181,7 +181,7 @@ class SettingsProblemsTest {
                 .containsExactly(
                         "carrel.yaml:3:28: error: apps.a.kind cannot be used with pool, because each user of this app gets a whole machine from the pool",
                         "carrel.yaml:3:42: error: apps.a.image cannot be used with pool, because each user of this app gets a whole machine from the pool",
-                        "carrel.yaml:4:13: warning: apps.b.pool refers to the pool \"rstudi\", which must be defined on another node because it is not in this file",
+                        "carrel.yaml:4:13: warning: apps.b.pool refers to the pool \"rstudi\", which must be defined on another node because it is not in this file; did you mean \"rstudio\"?",
                         "carrel.yaml:4:21: error: unknown key \"titel\" in apps.b; did you mean \"title\"?");
     }
 
@@ -208,7 +208,8 @@ class SettingsProblemsTest {
         assertThat(
                         said(
                                 "mail: {server: 'smtp://mail', from: c@lab.example, user: c, password-file: /dev/null, require-tls: false}"))
-                .containsExactly("carrel.yaml:1:100: error: mail.require-tls must be true when a password is sent to the mail server");
+                .containsExactly(
+                        "carrel.yaml:1:100: error: mail.require-tls must be true when a password is sent to the mail server");
     }
 
     @Test
@@ -254,7 +255,7 @@ class SettingsProblemsTest {
                 """))
                 .containsExactly(
                         "carrel.yaml:4:57: error: apps.a.host contains www.example.org twice",
-                        "carrel.yaml:5:39: error: apps.b.host cannot be www.example.org, which is already used by apps.",
+                        "carrel.yaml:5:39: error: apps.b.host cannot be www.example.org, which is already used by apps.a",
                         "carrel.yaml:6:39: error: apps.c.host cannot be r.example.org, which is the portal's host name, because the service could then impersonate the portal; choose a different host name",
                         "carrel.yaml:7:40: error: apps.d.host cannot be x.content.example, because host names under content.example are reserved for sessions (sessions.domain); choose a name outside that domain",
                         "carrel.yaml:7:59: error: apps.d.host cannot be content.example, because host names under content.example are reserved for sessions (sessions.domain); choose a name outside that domain",
@@ -385,7 +386,8 @@ class SettingsProblemsTest {
     @Test
     void one_file_holds_one_document_and_begins_with_keys() {
         assertThat(said("log: json\n---\nlog: plain\n"))
-                .containsExactly("carrel.yaml:2:1: error: a second YAML document starts here; the file can contain only one");
+                .containsExactly(
+                        "carrel.yaml:2:1: error: a second YAML document starts here; the file can contain only one");
         assertThat(said("- a\n"))
                 .containsExactly("carrel.yaml:1:1: error: the file must contain \"key: value\" lines, not a list");
     }
@@ -410,7 +412,8 @@ class SettingsProblemsTest {
                 .singleElement()
                 .asString()
                 .contains("the file has more than 20000 values");
-        assertThat(said("# " + "x".repeat(1 << 20))).containsExactly("carrel.yaml: error: the file is larger than 1 MiB");
+        assertThat(said("# " + "x".repeat(1 << 20)))
+                .containsExactly("carrel.yaml: error: the file is larger than 1 MiB");
         Files.write(directory.resolve("carrel.yaml"), "# x\nlog: \u00e9".getBytes(StandardCharsets.ISO_8859_1));
         assertThat(new Written(directory).said())
                 .containsExactly("carrel.yaml:2:1: error: this line is not valid UTF-8; save the file as UTF-8");
@@ -442,7 +445,9 @@ class SettingsProblemsTest {
     @Test
     void a_domain_beside_the_portal_is_doubtful() {
         assertThat(said("hosts: [r.lab.example]\nsessions: {domain: \"*.s.lab.example\"}"))
-                .containsExactly("carrel.yaml:2:20: warning: sessions.domain shares the parent" + " domain \"lab.example\" with the portal r.lab.example, so apps" + " could set cookies for the portal; a separate domain is safer");
+                .containsExactly("carrel.yaml:2:20: warning: sessions.domain shares the parent"
+                        + " domain \"lab.example\" with the portal r.lab.example, so apps"
+                        + " could set cookies for the portal; a separate domain is safer");
     }
 
     @Test
@@ -571,10 +576,14 @@ class SettingsProblemsTest {
                 """))
                 .containsExactly(
                         "carrel.yaml:2:32: warning: apps.a.visitors allows anyone to run code on this node without signing in",
-                        "carrel.yaml:3:25: error: apps.b.embed cannot be used for a" + " service; a service controls embedding with its own HTTP headers",
-                        "carrel.yaml:4:28: error: apps.c.visitors must be true, false or" + " a number of concurrent visitors up to 10000, not \"0\"",
-                        "carrel.yaml:5:41: error: apps.d.embed must contain site URLs" + " such as https://www.example.org, not \"www.example.org\"",
-                        "carrel.yaml:6:28: error: apps.e.visitors cannot be used for a" + " service; set anonymous: true to allow access without signing in");
+                        "carrel.yaml:3:25: error: apps.b.embed cannot be used for a"
+                                + " service; a service controls embedding with its own HTTP headers",
+                        "carrel.yaml:4:28: error: apps.c.visitors must be true, false or"
+                                + " a number of concurrent visitors up to 10000, not \"0\"",
+                        "carrel.yaml:5:41: error: apps.d.embed must contain site URLs"
+                                + " such as https://www.example.org, not \"www.example.org\"",
+                        "carrel.yaml:6:28: error: apps.e.visitors cannot be used for a"
+                                + " service; set anonymous: true to allow access without signing in");
     }
 
     @Test
@@ -587,7 +596,8 @@ class SettingsProblemsTest {
                   d: {kind: web, revision: main}
                 """))
                 .satisfiesExactly(
-                        line -> assertThat(line).contains("apps.a.source requires revision to be set to a full commit ID"),
+                        line -> assertThat(line)
+                                .contains("apps.a.source requires revision to be set to a full commit ID"),
                         line -> assertThat(line).contains("apps.b.revision must be a full commit ID"),
                         line -> assertThat(line)
                                 .contains("apps.c.source must be a path, or the URL")
@@ -607,9 +617,12 @@ class SettingsProblemsTest {
                   f: {kind: shiny, warm: 3}
                 """))
                 .containsExactly(
-                        "carrel.yaml:2:28: error: apps.a.warm can only be used for the app kinds shiny and" + " web, because sessions of other kinds must know their user when they start",
-                        "carrel.yaml:3:39: error: apps.b.warm cannot be used with files: true, because" + " sessions with a home directory must know their user when they start",
-                        "carrel.yaml:4:39: error: apps.c.warm cannot be used for a" + " service, because service replicas are not started on demand",
+                        "carrel.yaml:2:28: error: apps.a.warm can only be used for the app kinds shiny and"
+                                + " web, because sessions of other kinds must know their user when they start",
+                        "carrel.yaml:3:39: error: apps.b.warm cannot be used with files: true, because"
+                                + " sessions with a home directory must know their user when they start",
+                        "carrel.yaml:4:39: error: apps.c.warm cannot be used for a"
+                                + " service, because service replicas are not started on demand",
                         "carrel.yaml:5:37: error: apps.d.warm.min-free must be at most max (2), not \"5\"",
                         "carrel.yaml:6:32: error: apps.e.warm.ttl must be from 1m to 7d, not \"1s\"",
                         "carrel.yaml:6:36: error: unknown key \"free\" in apps.e.warm",
@@ -628,12 +641,17 @@ class SettingsProblemsTest {
                   f: {image: x, container: {volumes: ["/srv/{user}:/data"]}, seats: 2, warm: {}}
                 """))
                 .containsExactly(
-                        "carrel.yaml:2:29: error: apps.a.seats can only be used for the app kinds shiny" + " and web, because sessions of other kinds cannot be shared between users",
-                        "carrel.yaml:3:40: error: apps.b.seats cannot be used with files: true," + " because sessions with a home directory cannot be shared between users",
+                        "carrel.yaml:2:29: error: apps.a.seats can only be used for the app kinds shiny"
+                                + " and web, because sessions of other kinds cannot be shared between users",
+                        "carrel.yaml:3:40: error: apps.b.seats cannot be used with files: true,"
+                                + " because sessions with a home directory cannot be shared between users",
                         "carrel.yaml:4:27: error: apps.c.seats must be a whole number from 1 to 1000, not \"1001\"",
-                        "carrel.yaml:5:67: error: apps.d.seats cannot be used with {prefix} in the" + " command, because each user of a shared session has a different URL path",
-                        "carrel.yaml:7:69: error: apps.f.seats cannot be used with {user} in a" + " volume, because the session starts before its user is known",
-                        "carrel.yaml:7:78: error: apps.f.warm cannot be used with {user} in a" + " volume, because the session starts before its user is known");
+                        "carrel.yaml:5:67: error: apps.d.seats cannot be used with {prefix} in the"
+                                + " command, because each user of a shared session has a different URL path",
+                        "carrel.yaml:7:69: error: apps.f.seats cannot be used with {user} in a"
+                                + " volume, because the session starts before its user is known",
+                        "carrel.yaml:7:78: error: apps.f.warm cannot be used with {user} in a"
+                                + " volume, because the session starts before its user is known");
     }
 
     @Test
@@ -646,9 +664,11 @@ class SettingsProblemsTest {
                   d: {kind: shiny, start: warm}
                 """))
                 .containsExactly(
-                        "carrel.yaml:2:29: error: apps.a.start can be fork only for apps of kind ",
-                        "carrel.yaml:3:27: error: apps.b.start cannot be auto with files:" + " true, because forked sessions cannot use a user's home directory",
-                        "carrel.yaml:4:27: error: apps.c.start cannot be used for a" + " service, because service replicas are not started on demand",
+                        "carrel.yaml:2:29: error: apps.a.start can be fork only for apps of kind shiny",
+                        "carrel.yaml:3:27: error: apps.b.start cannot be auto with files:"
+                                + " true, because forked sessions cannot use a user's home directory",
+                        "carrel.yaml:4:27: error: apps.c.start cannot be used for a"
+                                + " service, because service replicas are not started on demand",
                         "carrel.yaml:5:27: error: apps.d.start must be ordinary, auto or fork, not \"warm\"");
     }
 }

@@ -171,12 +171,20 @@ class ShinyProxyFileTest {
                 .map(note -> note.substring(directory.toString().length() + 1))
                 .containsExactly(
                         "application.yml:21: WHO was not imported: the app can read the user name from SHINYPROXY_USERNAME",
-                        "application.yml:22: Carrel does not create per-user volume directories, so each" + " directory must already exist and belong to its user. Alternatively, remove the" + " volume and set files: true to give each user a persistent home directory",
-                        "application.yml:22: this volume was not imported: its source must be a" + " directory on the host, and the only supported placeholder is {user}",
+                        "application.yml:22: Carrel does not create per-user volume directories, so each"
+                                + " directory must already exist and belong to its user. Alternatively, remove the"
+                                + " volume and set files: true to give each user a persistent home directory",
+                        "application.yml:22: this volume was not imported: its source must be a"
+                                + " directory on the host, and the only supported placeholder is {user}",
                         "application.yml:27: the label of was not imported: it contains an expression",
-                        "application.yml:29: seats-per-container was not imported: the app has" + " a per-user volume, so each user needs a separate container",
-                        "application.yml:30: websocket-reconnection-mode is not supported" + " for container apps; pages reconnect automatically if the app is" + " defined with kind: shiny and a path (also on line 34)",
-                        "application.yml:32: this app has no memory limit, as in ShinyProxy," + " so one session can use all available memory; set a limit such as" + " memory-limit: 4G to stop only the session that exceeds it",
+                        "application.yml:29: seats-per-container was not imported: the app has"
+                                + " a per-user volume, so each user needs a separate container",
+                        "application.yml:30: websocket-reconnection-mode is not supported"
+                                + " for container apps; pages reconnect automatically if the app is"
+                                + " defined with kind: shiny and a path (also on line 34)",
+                        "application.yml:32: this app has no memory limit, as in ShinyProxy,"
+                                + " so one session can use all available memory; set a limit such as"
+                                + " memory-limit: 4G to stop only the session that exceeds it",
                         "application.yml:35: wrong-key is not supported");
     }
 
@@ -422,7 +430,8 @@ class ShinyProxyFileTest {
                       access-groups: keepers
                 """);
         assertThat(imported.settings()).contains("groups: [keepers]").doesNotContain("visitors");
-        assertThat(said(imported)).anyMatch(note -> note.startsWith("6: this access rule could not work without authentication"));
+        assertThat(said(imported))
+                .anyMatch(note -> note.startsWith("6: this access rule could not work without authentication"));
     }
 
     @Test
@@ -665,7 +674,8 @@ class ShinyProxyFileTest {
         assertThat(imported.people()).containsExactly(new Person(new UserId("jack"), "a", Set.of()));
         assertThat(said(imported))
                 .anyMatch(note -> note.startsWith("5: this user was not imported: an earlier entry"))
-                .anyMatch(note -> note.startsWith("6: this user was not imported") && note.endsWith("start with a letter or _"))
+                .anyMatch(note ->
+                        note.startsWith("6: this user was not imported") && note.endsWith("start with a letter or _"))
                 .anyMatch(note -> note.startsWith("9: the app uebung-1 was renamed to uebung-1-2"));
     }
 

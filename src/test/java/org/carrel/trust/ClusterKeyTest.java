@@ -125,9 +125,7 @@ class ClusterKeyTest {
         Path other = temp.resolve("other");
         ClusterKey.make(other, LAB, new TestClock().instant());
         Files.write(directory.resolve("ca.key"), Files.readAllBytes(other.resolve("ca.key")));
-        assertThatIOException()
-                .isThrownBy(() -> ClusterKey.open(directory))
-                .withMessageContaining("do not match");
+        assertThatIOException().isThrownBy(() -> ClusterKey.open(directory)).withMessageContaining("do not match");
     }
 
     @Test

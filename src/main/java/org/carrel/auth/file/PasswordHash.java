@@ -46,12 +46,15 @@ public record PasswordHash(String text) {
             int passes = Integer.parseInt(argon.group(2));
             int lanes = Integer.parseInt(argon.group(3));
             if (lanes < 1 || lanes > MAX_LANES || passes < 1 || passes > MAX_PASSES)
-                throw new IllegalArgumentException("an argon2id hash must have 1 to 10 passes (t) and 1 to 8 lanes (p)");
+                throw new IllegalArgumentException(
+                        "an argon2id hash must have 1 to 10 passes (t) and 1 to 8 lanes (p)");
             if (memory < 8 * lanes || memory > MAX_MEMORY_KIB)
-                throw new IllegalArgumentException("an argon2id hash must use at least 8 KiB of memory per lane and at most 256 MiB (m=262144)");
+                throw new IllegalArgumentException(
+                        "an argon2id hash must use at least 8 KiB of memory per lane and at most 256 MiB (m=262144)");
         } else if (bcrypt.matches()) {
             int cost = Integer.parseInt(bcrypt.group(1));
-            if (cost < 4 || cost > MAX_COST) throw new IllegalArgumentException("a bcrypt hash must have a cost from 4 to 14");
+            if (cost < 4 || cost > MAX_COST)
+                throw new IllegalArgumentException("a bcrypt hash must have a cost from 4 to 14");
         } else {
             throw new IllegalArgumentException("the password must be hashed: $argon2id$v=19$… or $2y$…");
         }
@@ -66,7 +69,8 @@ public record PasswordHash(String text) {
             return Optional.of("The password is too long. Use at most " + MOST + " characters.");
         boolean isName = password.toLowerCase(Locale.ROOT).contains(user.value());
         return isName || password.chars().distinct().count() < 4
-                ? Optional.of("The password is too easy to guess. It must not contain your user" + " name, and it must have at least 4 different characters.")
+                ? Optional.of("The password is too easy to guess. It must not contain your user"
+                        + " name, and it must have at least 4 different characters.")
                 : Optional.empty();
     }
 

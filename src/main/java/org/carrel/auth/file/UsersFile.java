@@ -112,7 +112,8 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
         try {
             return UserLines.parse(text(file));
         } catch (IOException trouble) {
-            return new UserLines(Map.of(), List.of(new Fault(0, "could not read the users file: " + sentence(trouble))));
+            return new UserLines(
+                    Map.of(), List.of(new Fault(0, "could not read the users file: " + sentence(trouble))));
         }
     }
 
@@ -127,8 +128,12 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
             }
             unreadable = Optional.empty();
         } catch (IOException trouble) {
-            Fault fault = new Fault(0, "could not read the users file, so the previously loaded users stay in effect: " + sentence(trouble));
-            if (!unreadable.equals(Optional.of(fault))) LOG.error("users file not loaded file={} {}", file, fault.what());
+            Fault fault = new Fault(
+                    0,
+                    "could not read the users file, so the previously loaded users stay in effect: "
+                            + sentence(trouble));
+            if (!unreadable.equals(Optional.of(fault)))
+                LOG.error("users file not loaded file={} {}", file, fault.what());
             unreadable = Optional.of(fault);
         }
     }
@@ -157,7 +162,8 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
 
     private UserLines read() throws IOException {
         UserLines read = UserLines.parse(text(file), lines.entries());
-        for (Fault fault : read.faults()) LOG.warn("invalid line in users file ignored file={} line={} {}", file, fault.line(), fault.what());
+        for (Fault fault : read.faults())
+            LOG.warn("invalid line in users file ignored file={} line={} {}", file, fault.line(), fault.what());
         LOG.info(
                 "users file loaded file={} users={} faults={}",
                 file,
@@ -183,7 +189,8 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
     private static String closed(String file) {
         try {
             Object group = Files.getAttribute(Path.of("/proc/self"), "unix:gid");
-            return "permission denied for the user that Carrel runs as; run: chgrp " + group + " " + file + " && chmod g+r " + file;
+            return "permission denied for the user that Carrel runs as; run: chgrp " + group + " " + file
+                    + " && chmod g+r " + file;
         } catch (IOException unknown) {
             return "permission denied for the user that Carrel runs as";
         }

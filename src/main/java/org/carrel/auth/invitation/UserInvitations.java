@@ -26,7 +26,8 @@ public final class UserInvitations {
     private static final String PURPOSE = "invitation of a user";
     private static final String ONE = "user";
     private static final String MANY = "group";
-    private static final Outcome GONE = new Outcome.Refused("Your account is no longer active. Contact an administrator.");
+    private static final Outcome GONE =
+            new Outcome.Refused("Your account is no longer active. Contact an administrator.");
 
     private final Signer signer;
     private final UserDesk users;
@@ -86,12 +87,15 @@ public final class UserInvitations {
     public Outcome accept(String code, String name, String password) throws IOException, InterruptedException {
         Optional<String[]> read = read(code);
         return switch (find(code)) {
-            case Found.Over() -> new Outcome.Refused("This link has expired or has already been used. Ask for a new link.");
+            case Found.Over() ->
+                new Outcome.Refused("This link has expired or has already been used. Ask for a new link.");
             case Found.Full(int places) ->
-                new Outcome.Refused("All " + places + " places on this invitation link are taken. Contact the person who sent you the link.");
+                new Outcome.Refused("All " + places
+                        + " places on this invitation link are taken. Contact the person who sent you the link.");
             case Found.Open(var user) -> {
                 Optional<UserId> wanted = user.or(() -> UserId.ofClient(Transliteration.latin(name)));
-                if (wanted.isEmpty()) yield new Outcome.Refused("Choose a user name that consists of letters and digits.");
+                if (wanted.isEmpty())
+                    yield new Outcome.Refused("Choose a user name that consists of letters and digits.");
                 Optional<String> weak = PasswordHash.objection(password, wanted.get());
                 if (weak.isPresent()) yield new Outcome.Refused(weak.get());
                 PasswordHash hash = PasswordHash.of(password);
@@ -135,7 +139,9 @@ public final class UserInvitations {
     }
 
     private Invitation signed(String words, Duration life) {
-        require(life.isPositive() && life.compareTo(LONGEST_LIFE) <= 0, "an invitation can be valid for at most 60 days");
+        require(
+                life.isPositive() && life.compareTo(LONGEST_LIFE) <= 0,
+                "an invitation can be valid for at most 60 days");
         Instant now = clock.instant();
         Instant expires = Instant.ofEpochSecond(now.plus(life).getEpochSecond());
         String text = words + " " + expires.getEpochSecond() + " " + now.toEpochMilli();

@@ -143,7 +143,8 @@ final class Groups {
     }
 
     private static LDAPException limit(String what) {
-        return new LDAPException(ResultCode.ADMIN_LIMIT_EXCEEDED, what + "; set `groups-from` to a smaller part of the directory");
+        return new LDAPException(
+                ResultCode.ADMIN_LIMIT_EXCEEDED, what + "; set `groups-from` to a smaller part of the directory");
     }
 
     private static String[] values(Entry entry, String attribute) {

@@ -22,20 +22,27 @@ final class LdapFailures {
 
     private static String why(ResultCode code, String said) {
         if (said.startsWith(NO_START_TLS))
-            return "the LDAP server does not support StartTLS; use ldaps:// if" + " the server supports it, or set `insecure: true`";
+            return "the LDAP server does not support StartTLS; use ldaps:// if"
+                    + " the server supports it, or set `insecure: true`";
         if (said.startsWith(OWN_PASSWORD))
             return "the LDAP server rejected Carrel's credentials; check `bind` and `password-file`";
         if (said.contains("PKIX path"))
-            return "the LDAP server's certificate is not signed by a trusted" + " authority; set `ca-file` to the CA certificate";
+            return "the LDAP server's certificate is not signed by a trusted"
+                    + " authority; set `ca-file` to the CA certificate";
         if (said.contains("CertificateExpired") || said.contains("NotAfter"))
             return "the LDAP server's certificate has expired; renew it";
         if (said.contains("No name matching") || said.contains("No subject alternative"))
-            return "the LDAP server's certificate does not match its host name;" + " use a host name from the certificate in `servers`";
+            return "the LDAP server's certificate does not match its host name;"
+                    + " use a host name from the certificate in `servers`";
         if (said.contains("UnknownHost")) return "could not resolve the LDAP server's host name; check `servers`";
-        if (code.equals(ResultCode.NO_SUCH_OBJECT)) return "`base` or `groups-from` does not exist in the LDAP directory";
-        if (code.equals(ResultCode.INVALID_DN_SYNTAX)) return "`base` and `groups-from` must be distinguished names such as dc=lab,dc=example";
+        if (code.equals(ResultCode.NO_SUCH_OBJECT))
+            return "`base` or `groups-from` does not exist in the LDAP directory";
+        if (code.equals(ResultCode.INVALID_DN_SYNTAX))
+            return "`base` and `groups-from` must be distinguished names such as dc=lab,dc=example";
         if (code.equals(ResultCode.FILTER_ERROR)) return "`filter` must be an LDAP filter such as (departmentNumber=7)";
-        if (code.equals(ResultCode.REFERRAL)) return "the LDAP server returned a referral for `base`; set" + " `servers` to the server that has these entries";
+        if (code.equals(ResultCode.REFERRAL))
+            return "the LDAP server returned a referral for `base`; set"
+                    + " `servers` to the server that has these entries";
         if (code.equals(ResultCode.SIZE_LIMIT_EXCEEDED))
             return "the LDAP server returned incomplete results; raise the size limit for the `bind` account";
         if (code.equals(ResultCode.STRONG_AUTH_REQUIRED) || code.equals(ResultCode.CONFIDENTIALITY_REQUIRED))

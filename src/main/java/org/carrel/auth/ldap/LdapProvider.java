@@ -112,8 +112,8 @@ public final class LdapProvider implements PasswordProvider {
         People people = new People(settings, kind, connection);
         Optional<SearchResultEntry> somebody = people.anybody();
         if (somebody.isEmpty())
-            return Optional.of(
-                    "no users were found under `base`; check `filter`, and" + " check that the `bind` account has read permission");
+            return Optional.of("no users were found under `base`; check `filter`, and"
+                    + " check that the `bind` account has read permission");
         // who can't be told apart, or whose groups can't be read, can't sign in
         claims(connection, people, kind, somebody.get());
         return Optional.empty();
@@ -159,6 +159,7 @@ public final class LdapProvider implements PasswordProvider {
     private static LDAPException untold(SearchResultEntry entry, String attribute) {
         return new LDAPException(
                 ResultCode.NO_SUCH_ATTRIBUTE,
-                entry.getDN() + " has no readable " + attribute + " attribute; give the `bind` account permission to" + " read it, or configure a different attribute");
+                entry.getDN() + " has no readable " + attribute + " attribute; give the `bind` account permission to"
+                        + " read it, or configure a different attribute");
     }
 }

@@ -40,7 +40,8 @@ final class PasswordCheck {
             if (!code.isConnectionUsable() || NOT_LIKE_THIS.contains(code)) throw refused;
             return Optional.of(byPolicy(refused.getBindResult())
                     .or(() -> byReason(String.valueOf(refused.getDiagnosticMessage())))
-                    .orElseGet(() -> new Verdict.Challenge("the session closed the connection before sending its greeting")));
+                    .orElseGet(() ->
+                            new Verdict.Challenge("the session closed the connection before sending its greeting")));
         }
     }
 
@@ -63,9 +64,12 @@ final class PasswordCheck {
         Matcher reason = REASON.matcher(said);
         if (!reason.find()) return Optional.empty();
         return switch (reason.group(1)) {
-            case "530" -> Optional.of(new Verdict.Barred(Bar.ACCOUNT, "the account is not allowed to sign in at this time of day"));
+            case "530" ->
+                Optional.of(
+                        new Verdict.Barred(Bar.ACCOUNT, "the account is not allowed to sign in at this time of day"));
             case "531" ->
-                Optional.of(new Verdict.Barred(Bar.ACCOUNT, "the account is only allowed to sign in from specific computers"));
+                Optional.of(new Verdict.Barred(
+                        Bar.ACCOUNT, "the account is only allowed to sign in from specific computers"));
             case "532" -> Optional.of(new Verdict.Barred(Bar.PASSWORD, "the password has expired"));
             case "533" -> Optional.of(new Verdict.Barred(Bar.ACCOUNT, "the account is disabled in the directory"));
             case "701" -> Optional.of(new Verdict.Barred(Bar.ACCOUNT, "the account has expired in the directory"));

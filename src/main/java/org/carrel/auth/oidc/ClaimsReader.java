@@ -32,7 +32,9 @@ record ClaimsReader(String username, List<String> groups) {
     /// @throws IllegalArgumentException when nobody can be known by it; the message is for administrators
     Claims claims(Subject subject, Map<String, Object> told) {
         if (!(told.get(username) instanceof String name) || name.isBlank())
-            throw new IllegalArgumentException("the identity provider did not send the claim `" + username + "`; add the claim at the provider, or set `username` to one of the claims that it sent: " + told.keySet());
+            throw new IllegalArgumentException("the identity provider did not send the claim `" + username
+                    + "`; add the claim at the provider, or set `username` to one of the claims that it sent: "
+                    + told.keySet());
         Optional<Set<String>> found = groups(told);
         return new Claims(
                 subject, name.strip(), found.isPresent() || areElsewhere(told) ? found : Optional.of(Set.of()));

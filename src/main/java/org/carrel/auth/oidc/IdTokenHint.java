@@ -32,7 +32,8 @@ final class IdTokenHint {
     /// @throws ParseException when it is none of ours
     static SignedJWT unpack(String hint) throws ParseException {
         String[] parts = hint.split("\\.", -1);
-        if (parts.length != 3 || hint.length() > RedirectProvider.HINT_MOST) throw new ParseException("invalid ID token hint", 0);
+        if (parts.length != 3 || hint.length() > RedirectProvider.HINT_MOST)
+            throw new ParseException("invalid ID token hint", 0);
         return new SignedJWT(inflated(parts[0]), inflated(parts[1]), new Base64URL(parts[2]));
     }
 

@@ -106,8 +106,8 @@ public final class OidcProvider implements RedirectProvider {
             return List.of();
         } catch (TokenEndpoint.RefusedException refused) {
             return refused.isOfClient
-                    ? List.of(refused.getMessage()
-                            + "; check that `client-id` and `client-secret-file` match the" + " client that is registered at the identity provider")
+                    ? List.of(refused.getMessage() + "; check that `client-id` and `client-secret-file` match the"
+                            + " client that is registered at the identity provider")
                     : List.of();
         } catch (IOException silent) {
             return List.of(String.valueOf(silent.getMessage()));
@@ -160,7 +160,9 @@ public final class OidcProvider implements RedirectProvider {
             return provider.metadata().supportsAuthorizationResponseIssuerParam()
                     ? Optional.of("the identity provider's response has no issuer (iss)")
                     : Optional.empty();
-        return named.equals(issuer.getValue()) ? Optional.empty() : Optional.of("the response is from an unexpected issuer: " + named);
+        return named.equals(issuer.getValue())
+                ? Optional.empty()
+                : Optional.of("the response is from an unexpected issuer: " + named);
     }
 
     private Verdict vouched(Read provider, SignInAttempt attempt, OIDCTokens told)
@@ -181,7 +183,8 @@ public final class OidcProvider implements RedirectProvider {
         if (attempt.anew()) {
             Date asked = claims.getDateClaim("auth_time");
             if (asked == null)
-                return new Verdict.Refused("the ID token has no `auth_time` claim; enable the claim at the" + " identity provider, where it may be listed as an optional claim");
+                return new Verdict.Refused("the ID token has no `auth_time` claim; enable the claim at the"
+                        + " identity provider, where it may be listed as an optional claim");
             if (asked.toInstant().isBefore(attempt.began().minus(SKEW)))
                 return new Verdict.Refused("the identity provider did not re-authenticate the user");
         }
@@ -275,7 +278,8 @@ public final class OidcProvider implements RedirectProvider {
                             issuer, client, false, discovery.read().keys(), null)
                     .validate(SignedJWT.parse(logoutToken));
             if (claims.getSessionID() == null)
-                throw new IOException("the logout token has no session ID; set" + " `backchannel_logout_session_required` at the identity provider");
+                throw new IOException("the logout token has no session ID; set"
+                        + " `backchannel_logout_session_required` at the identity provider");
             return claims.getSessionID().getValue();
         } catch (BadJOSEException | JOSEException | java.text.ParseException unfit) {
             throw new IOException(unfit.getMessage(), unfit);

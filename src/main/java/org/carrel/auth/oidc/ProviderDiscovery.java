@@ -70,7 +70,8 @@ final class ProviderDiscovery {
             answer.ensureStatusCode(200);
             OIDCProviderMetadata metadata = OIDCProviderMetadata.parse(answer.getBodyAsJSONObject());
             if (!metadata.getIssuer().equals(issuer))
-                throw new IOException("the identity provider reports its issuer as " + metadata.getIssuer() + "; if this is the correct provider, set `issuer` to exactly that value");
+                throw new IOException("the identity provider reports its issuer as " + metadata.getIssuer()
+                        + "; if this is the correct provider, set `issuer` to exactly that value");
             if (metadata.getAuthorizationEndpointURI() == null || metadata.getTokenEndpointURI() == null)
                 throw new IOException(issuer + " has no authorization endpoint or no token endpoint");
             boolean sameKeys = known.filter(it -> it.metadata().getJWKSetURI().equals(metadata.getJWKSetURI()))
@@ -78,7 +79,8 @@ final class ProviderDiscovery {
             return new Read(metadata, sameKeys ? known.get().keys() : keys(metadata), now);
         } catch (ParseException unfit) {
             throw new IOException(
-                    issuer + " is not an OpenID Connect provider (" + unfit.getMessage() + "); set `issuer` to the issuer URL from your provider's documentation",
+                    issuer + " is not an OpenID Connect provider (" + unfit.getMessage()
+                            + "); set `issuer` to the issuer URL from your provider's documentation",
                     unfit);
         }
     }

@@ -50,7 +50,8 @@ final class ProviderHttp implements HTTPRequestSender, ResourceRetriever {
     public Resource retrieveResource(URL address) throws IOException {
         HttpResponse<String> answer =
                 answer(HttpRequest.newBuilder(URI.create(address.toString())).build());
-        if (answer.statusCode() != 200) throw new IOException(address + " responded with status " + answer.statusCode());
+        if (answer.statusCode() != 200)
+            throw new IOException(address + " responded with status " + answer.statusCode());
         return new Resource(
                 answer.body(), answer.headers().firstValue("Content-Type").orElse(null));
     }

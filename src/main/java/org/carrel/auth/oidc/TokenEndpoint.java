@@ -76,7 +76,8 @@ final class TokenEndpoint {
             return ((OIDCTokenResponse) told.toSuccessResponse()).getOIDCTokens();
         } catch (ParseException unfit) {
             throw new IOException(
-                    provider.getTokenEndpointURI() + " responded with status " + answer.getStatusCode() + " and no token",
+                    provider.getTokenEndpointURI() + " responded with status " + answer.getStatusCode()
+                            + " and no token",
                     unfit);
         }
     }
@@ -107,8 +108,10 @@ final class TokenEndpoint {
                 throw new RefusedException(told.toErrorResponse().getErrorObject());
             UserInfo info = told.toSuccessResponse().getUserInfo();
             if (info == null)
-                throw new IOException("signed userinfo responses are not supported; configure the" + " identity provider to include groups in the ID token");
-            if (!info.getSubject().getValue().equals(subject)) throw new IOException("the userinfo response is for a different user");
+                throw new IOException("signed userinfo responses are not supported; configure the"
+                        + " identity provider to include groups in the ID token");
+            if (!info.getSubject().getValue().equals(subject))
+                throw new IOException("the userinfo response is for a different user");
             return info.toJSONObject();
         } catch (ParseException unfit) {
             throw new IOException(

@@ -24,7 +24,8 @@ record PamCheck(PamAnswer answer, Duration delay) {
 
     /// Else passwords of root could be guessed by way of Carrel.
     private static PamCheck refused(LocalAccount account) {
-        String why = "the account " + account.name() + " has the UID " + Integer.toUnsignedString(account.uid()) + ", which is outside the range for regular users";
+        String why = "the account " + account.name() + " has the UID " + Integer.toUnsignedString(account.uid())
+                + ", which is outside the range for regular users";
         return new PamCheck(
                 new PamAnswer(PamOutcome.OF_THE_SYSTEM, why, account.name(), Optional.of(account.groups())),
                 Duration.ZERO);

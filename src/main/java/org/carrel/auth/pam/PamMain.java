@@ -69,7 +69,8 @@ public final class PamMain {
     }
 
     private void end() {
-        System.err.println("PAM did not respond within " + patience.toSeconds() + " s, so the PAM helper process is exiting; check the modules in the PAM service file");
+        System.err.println("PAM did not respond within " + patience.toSeconds()
+                + " s, so the PAM helper process is exiting; check the modules in the PAM service file");
         Runtime.getRuntime().halt(1);
     }
 

@@ -151,7 +151,8 @@ public final class PamProcess implements AutoCloseable {
             asked.clear();
         }
         if (!unanswered.isEmpty()) LOG.warn("PAM helper process exited unanswered={}", unanswered.size());
-        for (CompletableFuture<PamAnswer> each : unanswered) each.completeExceptionally(new IOException("no response from PAM"));
+        for (CompletableFuture<PamAnswer> each : unanswered)
+            each.completeExceptionally(new IOException("no response from PAM"));
     }
 
     @Override

@@ -20,13 +20,16 @@ public record PamService(String name, Optional<Path> directory) {
         Path file = place().resolve(name);
         return Files.exists(file)
                 ? Optional.empty()
-                : Optional.of("the PAM service file " + file + " does not exist; see docs/guide/sign-in.md for what to put in it");
+                : Optional.of("the PAM service file " + file
+                        + " does not exist; see docs/guide/sign-in.md for what to put in it");
     }
 
     /// @return a sentence when it asks for more than a password
     Optional<String> codes() {
         return OneTimeCodes.module(place(), name)
-                .map(module -> module + " asks for a one-time code, but the sign-in page has no field for it. Use a PAM" + " service without this module, or add the forward_pass option to" + " pam_google_authenticator.so, which lets users type the code after their password");
+                .map(module -> module + " asks for a one-time code, but the sign-in page has no field for it. Use a PAM"
+                        + " service without this module, or add the forward_pass option to"
+                        + " pam_google_authenticator.so, which lets users type the code after their password");
     }
 
     private Path place() {

@@ -30,8 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class ProviderEnrolments implements Enrolments, Troubles {
     private static final Logger LOG = LoggerFactory.getLogger(ProviderEnrolments.class);
     private static final Enrolled.Refused NAME_TAKEN = new Enrolled.Refused(
-            "name-taken",
-            "Your user name is already used by another account. Contact an administrator.");
+            "name-taken", "Your user name is already used by another account. Contact an administrator.");
 
     private final UserRegister register;
     private final UserDirectory file;
@@ -66,7 +65,8 @@ public final class ProviderEnrolments implements Enrolments, Troubles {
             if (name.isEmpty() || Account.isReserved(name.get()))
                 return new Enrolled.Refused(
                         "no-name",
-                        "Your user name is not allowed on this site. Ask an" + " administrator to help you sign in with a different name.");
+                        "Your user name is not allowed on this site. Ask an"
+                                + " administrator to help you sign in with a different name.");
             Optional<RegisteredUser> before = register.user(name.get());
             Optional<Enrolled.Refused> objection = objection(name.get(), before, claims);
             if (objection.isPresent()) return objection.get();
@@ -87,11 +87,13 @@ public final class ProviderEnrolments implements Enrolments, Troubles {
                 || holder.filter(it -> !it.subject().equals(Optional.of(claims.subject())))
                         .isPresent()) return Optional.of(NAME_TAKEN);
         if (holder.filter(it -> it.administered().state() == State.DISABLED).isPresent())
-            return Optional.of(new Enrolled.Refused(
-                    "disabled", "Your account is disabled. Ask an administrator to enable it."));
-        if (before.isEmpty() && register.isFull())
             return Optional.of(
-                    new Enrolled.Refused("full", "The maximum number of users has been reached. Ask" + " an administrator to remove unused accounts."));
+                    new Enrolled.Refused("disabled", "Your account is disabled. Ask an administrator to enable it."));
+        if (before.isEmpty() && register.isFull())
+            return Optional.of(new Enrolled.Refused(
+                    "full",
+                    "The maximum number of users has been reached. Ask"
+                            + " an administrator to remove unused accounts."));
         return holder.isPresent() ? Optional.empty() : objectionElsewhere(name);
     }
 
@@ -104,10 +106,10 @@ public final class ProviderEnrolments implements Enrolments, Troubles {
             }
             case Standing.Untold(var by) -> {
                 LOG.warn("could not check another node's users file, so new users are refused for now node={}", by);
-                yield Optional.of(
-                        new Enrolled.Refused(
-                                "untold",
-                                "Could not check whether your user name is available, because a server is" + " not responding. Try again in a moment, or contact an administrator."));
+                yield Optional.of(new Enrolled.Refused(
+                        "untold",
+                        "Could not check whether your user name is available, because a server is"
+                                + " not responding. Try again in a moment, or contact an administrator."));
             }
         };
     }

@@ -68,8 +68,10 @@ public final class ProviderWatch implements Troubles, AutoCloseable {
         checks.forEach((id, each) -> each.silence()
                 .ifPresent(silence -> all.add(new Trouble(
                         "users",
-                        "the identity provider " + id + " has not responded since " + silence.since() + ": " + silence.why(),
-                        "restore the connection to the identity provider; until then its users cannot" + " sign in, and those who are already signed in stay signed in for one day"))));
+                        "the identity provider " + id + " has not responded since " + silence.since() + ": "
+                                + silence.why(),
+                        "restore the connection to the identity provider; until then its users cannot"
+                                + " sign in, and those who are already signed in stay signed in for one day"))));
         return all;
     }
 

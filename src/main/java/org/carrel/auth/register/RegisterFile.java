@@ -93,7 +93,8 @@ final class RegisterFile implements AutoCloseable {
         } catch (IOException failed) {
             if (!WriteFault.isOfDisk(failed)) throw failed;
             LOG.error(
-                    "could not save users, so the change will be lost on restart" + " file={} because=\"{}\" next=\"free up disk space\"",
+                    "could not save users, so the change will be lost on restart"
+                            + " file={} because=\"{}\" next=\"free up disk space\"",
                     file,
                     WriteFault.reason(failed));
         }

@@ -150,7 +150,11 @@ final class SubjectChecks {
 
     private boolean out(RegisteredUser user, String why) throws IOException, InterruptedException {
         if (user.provided().out().isPresent()) return true;
-        LOG.info("user's access suspended after identity provider check user={} provider={} cause=\"{}\"", user.user(), provider, why);
+        LOG.info(
+                "user's access suspended after identity provider check user={} provider={} cause=\"{}\"",
+                user.user(),
+                provider,
+                why);
         Provided known = user.provided();
         return change(
                 user,

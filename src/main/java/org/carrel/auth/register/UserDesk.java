@@ -73,14 +73,16 @@ public final class UserDesk {
     public Outcome add(UserId name, Optional<PasswordHash> password, Set<String> groups)
             throws IOException, InterruptedException {
         if (file.find(name).isPresent())
-            return new Outcome.Refused(name + " is defined in the users file; edit the user in that file, or remove the user's line first");
+            return new Outcome.Refused(name
+                    + " is defined in the users file; edit the user in that file, or remove the user's line first");
         return switch (elsewhere.of(name)) {
             case Standing.Free() -> take(name, password, groups);
             case Standing.Taken(var at) ->
-                new Outcome.Refused(name + " is defined in the users file on " + at + "; choose a different name, or import that file with carrel user import");
+                new Outcome.Refused(name + " is defined in the users file on " + at
+                        + "; choose a different name, or import that file with carrel user import");
             case Standing.Untold(var by) ->
-                new Outcome.Refused(
-                        by + " did not respond with the names in its users file;" + " try again in a moment, or upgrade that node");
+                new Outcome.Refused(by + " did not respond with the names in its users file;"
+                        + " try again in a moment, or upgrade that node");
         };
     }
 
@@ -93,14 +95,16 @@ public final class UserDesk {
 
     private Outcome take(UserId name, Optional<PasswordHash> password, Set<String> groups)
             throws IOException, InterruptedException {
-        if (Account.isReserved(name)) return new Outcome.Refused(name + " is a reserved system name; choose a different name");
+        if (Account.isReserved(name))
+            return new Outcome.Refused(name + " is a reserved system name; choose a different name");
         while (true) {
             Optional<RegisteredUser> before = register.user(name);
             if (before.filter(it -> !it.isRemoved()).isPresent())
                 return new Outcome.Refused(
                         "the user " + name + " already exists; edit that user, or choose a different name");
             if (before.isEmpty() && register.isFull())
-                return new Outcome.Refused("the limit of " + UserRegister.USERS_MOST + " users has been reached; remove some users first");
+                return new Outcome.Refused(
+                        "the limit of " + UserRegister.USERS_MOST + " users has been reached; remove some users first");
             Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
             RegisteredUser after = new RegisteredUser(
                     name,
@@ -135,8 +139,8 @@ public final class UserDesk {
     public Outcome password(UserId name, PasswordHash password) throws IOException, InterruptedException {
         Optional<RegisteredUser> user = user(name);
         if (user.filter(it -> !mayHavePassword(it)).isPresent())
-            return new Outcome.Refused(
-                    name + " signs in with " + user.get().subject().get().provider() + "; change the password at that identity provider");
+            return new Outcome.Refused(name + " signs in with "
+                    + user.get().subject().get().provider() + "; change the password at that identity provider");
         return change(
                 name, it -> new Administered(it.revision(), it.state(), it.groups(), Optional.of(password.text())));
     }

@@ -149,7 +149,8 @@ public final class UserRegister implements UserDirectory, SharedUsers, Troubles,
         for (RegisteredUser it : told) {
             Optional<RegisteredUser> present = user(it.user());
             if (present.isEmpty() && users.size() + changed.size() >= USERS_MOST) {
-                LOG.error("could not store user from another node, because the user registry is full user={}", it.user());
+                LOG.error(
+                        "could not store user from another node, because the user registry is full user={}", it.user());
                 continue;
             }
             RegisteredUser merged = present.map(it::merged).orElse(it);
@@ -215,7 +216,11 @@ public final class UserRegister implements UserDirectory, SharedUsers, Troubles,
     public List<Trouble> present() {
         List<Trouble> all = new ArrayList<>();
         for (String fault : file.faults())
-            all.add(new Trouble("users", fault, "in a cluster, the user is restored automatically from" + " other nodes; on a single node, add the user again"));
+            all.add(new Trouble(
+                    "users",
+                    fault,
+                    "in a cluster, the user is restored automatically from"
+                            + " other nodes; on a single node, add the user again"));
         if (users.size() >= CROWDED)
             all.add(new Trouble(
                     "users",

@@ -48,7 +48,8 @@ public record Roster(List<Person> people, List<Skipped> skipped, String guessed)
 
     public static Roster read(byte[] file) throws UnreadableException {
         if (file.length > BYTES_MOST)
-            throw new UnreadableException("The file is larger than 1 MiB. Remove the columns that you do not need and try again.");
+            throw new UnreadableException(
+                    "The file is larger than 1 MiB. Remove the columns that you do not need and try again.");
         RosterText letters = RosterText.of(file);
         if (USERS_FILE.matcher(letters.text()).find()) return ofUsersFile(letters.text());
         RosterTable table = RosterTable.of(letters.text());
@@ -85,7 +86,8 @@ public record Roster(List<Person> people, List<Skipped> skipped, String guessed)
             if (address.find()) people.add(line, address.group(1), "", address.group(), Set.of());
             else if (UserId.isWellFormed(entry)) people.add(line, entry, "", "", Set.of());
             else
-                throw new UnreadableException("The class list has no header row. Add a first row such as" + " \"name;e-mail;group\". To choose the user names, include a \"user\" column.");
+                throw new UnreadableException("The class list has no header row. Add a first row such as"
+                        + " \"name;e-mail;group\". To choose the user names, include a \"user\" column.");
         }
     }
 
@@ -117,19 +119,28 @@ public record Roster(List<Person> people, List<Skipped> skipped, String guessed)
         void add(int line, String called, String name, String mail, Set<String> groups) throws UnreadableException {
             Optional<UserId> user = UserId.ofClient(Transliteration.latin(called));
             if (user.isEmpty() || Account.isReserved(user.get())) {
-                skip(line, "\"" + called + "\" cannot be used as a user name; add a \"user\" column to choose a different name");
+                skip(
+                        line,
+                        "\"" + called
+                                + "\" cannot be used as a user name; add a \"user\" column to choose a different name");
                 return;
             }
             Person before = people.get(user.get());
             if (before != null && !(before.name().equals(name) && before.mail().equalsIgnoreCase(mail))) {
-                skip(line, user.get() + " is already the user name of a different person on line " + before.line() + "; add a \"user\" column to choose a different name");
+                skip(
+                        line,
+                        user.get() + " is already the user name of a different person on line " + before.line()
+                                + "; add a \"user\" column to choose a different name");
                 return;
             }
             // a list may have a line for each group somebody is in
             Set<String> all = new TreeSet<>(groups);
             if (before != null) all.addAll(before.groups());
             if (all.contains(Account.ADMIN_GROUP)) {
-                skip(line, "a class list cannot create administrators; add " + user.get() + " to the admin group after the import");
+                skip(
+                        line,
+                        "a class list cannot create administrators; add " + user.get()
+                                + " to the admin group after the import");
                 return;
             }
             int first = before == null ? line : before.line();
@@ -142,7 +153,8 @@ public record Roster(List<Person> people, List<Skipped> skipped, String guessed)
         }
 
         Roster roster(String guessed) throws UnreadableException {
-            if (people.isEmpty() && skipped.isEmpty()) throw new UnreadableException("The file does not list any people.");
+            if (people.isEmpty() && skipped.isEmpty())
+                throw new UnreadableException("The file does not list any people.");
             return new Roster(List.copyOf(people.values()), List.copyOf(skipped), guessed);
         }
 

@@ -69,7 +69,11 @@ public final class RosterImport {
             boolean inFile =
                     person.password().isEmpty() && file.find(person.user()).isPresent();
             return inFile
-                    ? new Step(person, What.SKIPPED, groups, "this user is defined in the users file and can only be changed in that file")
+                    ? new Step(
+                            person,
+                            What.SKIPPED,
+                            groups,
+                            "this user is defined in the users file and can only be changed in that file")
                     : new Step(person, What.NEW, groups, "");
         }
         Set<String> now = present.get().administered().groups();

@@ -20,8 +20,8 @@ record RosterText(String text, String guessed) {
 
     static RosterText of(byte[] file) throws UnreadableException {
         if (startsWith(file, 'P', 'K', 3, 4) || startsWith(file, 0xD0, 0xCF, 0x11, 0xE0))
-            throw new UnreadableException(
-                    "Spreadsheet files cannot be imported directly. Save the" + " spreadsheet as CSV and import the CSV file.");
+            throw new UnreadableException("Spreadsheet files cannot be imported directly. Save the"
+                    + " spreadsheet as CSV and import the CSV file.");
         if (startsWith(file, 0xFF, 0xFE)) return proven(file, StandardCharsets.UTF_16LE);
         if (startsWith(file, 0xFE, 0xFF)) return proven(file, StandardCharsets.UTF_16BE);
         if (file.length > 1 && file[0] != 0 && file[1] == 0) return proven(file, StandardCharsets.UTF_16LE);
@@ -38,11 +38,12 @@ record RosterText(String text, String guessed) {
     private static RosterText proven(byte[] file, Charset charset) throws UnreadableException {
         try {
             String text = charset.newDecoder().decode(ByteBuffer.wrap(file)).toString();
-            if (text.indexOf(0) >= 0) throw new UnreadableException("This is not a text file. Save the class list as CSV.");
+            if (text.indexOf(0) >= 0)
+                throw new UnreadableException("This is not a text file. Save the class list as CSV.");
             return new RosterText(!text.isEmpty() && text.charAt(0) == MARK ? text.substring(1) : text, "");
         } catch (CharacterCodingException other) {
-            throw new UnreadableException(
-                    "Could not detect the file's character encoding. Save the file" + " as \"CSV UTF-8\" so that names are imported correctly.");
+            throw new UnreadableException("Could not detect the file's character encoding. Save the file"
+                    + " as \"CSV UTF-8\" so that names are imported correctly.");
         }
     }
 

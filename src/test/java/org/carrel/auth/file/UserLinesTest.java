@@ -51,7 +51,8 @@ class UserLinesTest {
     void a_file_of_nothing_but_faults_tells_of_the_first_hundred() {
         assertThat(UserLines.parse("x\n".repeat(1_000)).faults())
                 .hasSize(UserLines.MAX_FAULTS)
-                .endsWith(new UserLines.Fault(100, "expected name:hash or name:hash:groups, but the number of fields is 1"));
+                .endsWith(new UserLines.Fault(
+                        100, "expected name:hash or name:hash:groups, but the number of fields is 1"));
     }
 
     @ParameterizedTest

@@ -59,7 +59,10 @@ class UsersFileTest {
             usersFile.refresh();
             assertThat(usersFile.find(ADA)).isPresent();
             assertThat(usersFile.faults())
-                    .containsExactly(new Fault(0, "could not read the users file, so the previously loaded users stay in effect: the file does not exist"));
+                    .containsExactly(
+                            new Fault(
+                                    0,
+                                    "could not read the users file, so the previously loaded users stay in effect: the file does not exist"));
             Files.move(away, file);
             usersFile.refresh();
             assertThat(usersFile.faults()).as("when it is back").isEmpty();
@@ -79,8 +82,8 @@ class UsersFileTest {
             assertThat(usersFile.faults().getFirst().what())
                     .endsWith("line 1 is not valid UTF-8; save the file as UTF-8");
             assertThat(UsersFile.faultsOf(file))
-                    .containsExactly(
-                            new Fault(0, "could not read the users file: line 1 is not valid UTF-8; save the file as UTF-8"));
+                    .containsExactly(new Fault(
+                            0, "could not read the users file: line 1 is not valid UTF-8; save the file as UTF-8"));
             Files.writeString(file, UserLines.line(ADA, HASH, Set.of()));
             usersFile.refresh();
             assertThat(usersFile.faults()).isEmpty();

@@ -177,7 +177,9 @@ class PamProviderTest extends AuthenticatorContract {
             assertThat(by(without).authenticate(new Credentials(ACCOUNT, "any")))
                     .isInstanceOfSatisfying(
                             Verdict.Unreachable.class,
-                            it -> assertThat(it.why()).startsWith("the PAM service file " + directory.resolve("unwritten") + " does not exist"));
+                            it -> assertThat(it.why())
+                                    .startsWith("the PAM service file " + directory.resolve("unwritten")
+                                            + " does not exist"));
         }
     }
 

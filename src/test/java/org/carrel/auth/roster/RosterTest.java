@@ -83,12 +83,20 @@ class RosterTest {
         assertThat(roster.people()).extracting(it -> it.user().value()).containsExactly("ada");
         assertThat(roster.skipped())
                 .containsExactly(
-                        new Skipped(4, "ada is already the user name of a different person on line 2; add a \"user\" column to choose a different name"),
+                        new Skipped(
+                                4,
+                                "ada is already the user name of a different person on line 2; add a \"user\" column to choose a different name"),
                         new Skipped(5, "the row has no name or email address"),
-                        new Skipped(6, "\"root\" cannot be used as a user name; add a \"user\" column to choose a different name"),
+                        new Skipped(
+                                6,
+                                "\"root\" cannot be used as a user name; add a \"user\" column to choose a different name"),
                         new Skipped(7, "\"cem(at)uni.example\" is not a valid email address"),
-                        new Skipped(8, "\"李明\" cannot be used as a user name; add a \"user\" column to choose a different name"),
-                        new Skipped(9, "a class list cannot create administrators; add eve to the admin group after the import"));
+                        new Skipped(
+                                8,
+                                "\"李明\" cannot be used as a user name; add a \"user\" column to choose a different name"),
+                        new Skipped(
+                                9,
+                                "a class list cannot create administrators; add eve to the admin group after the import"));
     }
 
     @Test
