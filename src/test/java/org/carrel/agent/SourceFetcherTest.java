@@ -95,7 +95,7 @@ class SourceFetcherTest {
     @Test
     void another_archive_than_the_pinned_one_is_refused() throws Exception {
         assertThat(fetch(target("0b"), "0".repeat(64)).orElseThrow())
-                .isEqualTo("the archive is another one: its SHA-256 is " + digest());
+                .isEqualTo("checksum mismatch: the archive's SHA-256 is " + digest());
         assertThat(target("0b")).doesNotExist();
     }
 

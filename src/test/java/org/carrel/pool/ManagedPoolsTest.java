@@ -264,7 +264,7 @@ class ManagedPoolsTest {
             assertThat(drained.minFree()).isEqualTo(2);
             assertThat(drained.rules().minFree()).isZero();
             house.pools().drain(PoolHouse.POOL, false);
-            house.until("the rules are in force", LONG, () -> house.plan().startsWith("2 warm"));
+            house.until("the rules are in force", LONG, () -> house.plan().startsWith("2 kept warm"));
             assertThat(house.pools().all().pools().getFirst().rules().max()).isEqualTo(5);
         }
     }
