@@ -750,7 +750,7 @@ class PagesInBrowserTest {
         assertThat(page.locator(".files"))
                 .hasText(
                         Pattern.compile(
-                                "on n3\\. They were last copied to n2 .* n1 is back online\\. .* folder “from n1 2026-01-02 08.30”"));
+                                "on n3\\. The latest copy, on n2, .* n1 is back online\\. .* folder “from n1 2026-01-02 08.30”"));
         open("/admin");
         Locator box = page.locator("section[aria-labelledby=limited]");
         assertThat(box.locator("tbody tr")).hasCount(1);

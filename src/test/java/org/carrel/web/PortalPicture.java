@@ -44,7 +44,7 @@ final class PortalPicture {
             page.navigate(portal + "/");
             page.waitForSelector(".session-acts");
             page.waitForTimeout(2_500); // figures of memory and use
-            page.setViewportSize(1280, 600); // one session, one row of apps
+            page.setViewportSize(1280, 550); // one session, one row of apps
             shot(page, Path.of(arguments[2], "portal.png"));
         }
     }
