@@ -41,7 +41,7 @@ class PoolSimulatorTest {
         assertThat(expected.warm()).isGreaterThanOrEqualTo(0.97);
         assertThat(expected.overhead()).isLessThan(0.8);
         assertThat(expected.before())
-                .isEqualTo("60 warm because 60 users are expected for Statistics 1, which begins in 59 s (60 ready)");
+                .isEqualTo("60 kept warm because 60 users are expected for Statistics 1, starting in 59 s (60 ready)");
         assertThat(rows.get(1).warm()).as("three always free").isLessThan(0.2);
     }
 }
