@@ -26,9 +26,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "backup",
         description = {
-            "Back up the whole cluster to one encrypted file.", "The backup contains the settings, keys, users, tokens, apps, usage ledger and home" + " directories of all nodes. The cluster can stay in use during the backup.",
+            "Back up the whole cluster to one encrypted file.",
+            "The backup contains the settings, keys, users, tokens, apps, usage ledger and home"
+                    + " directories of all nodes. The cluster can stay in use during the backup.",
             "Restore a backup with `carrel restore`, or decrypt the file with age (age-encryption.org).",
-            "Run this command on a node, as root or as the user that Carrel runs as." + " Exit code 5 after the file is written means that the backup is usable" + " but incomplete; standard error lists the missing nodes or parts."
+            "Run this command on a node, as root or as the user that Carrel runs as."
+                    + " Exit code 5 after the file is written means that the backup is usable"
+                    + " but incomplete; standard error lists the missing nodes or parts."
         },
         footer = {
             "",
@@ -69,7 +73,7 @@ final class BackupCommand implements Callable<Integer> {
         if (recipient.isPresent() && passphrase.isPresent())
             throw new Failure(Exit.USAGE, "--recipient and --passphrase-file cannot be used together.");
         if (Files.exists(file)) throw new Failure(Exit.USAGE, file + " already exists. Choose another file name.");
-        ApiClient client = server.client(environment);
+        ApiClient client = server.localClient(environment, "carrel backup");
         Lock lock = recipient.isPresent()
                 ? Lock.of(recipient.get())
                 : Lock.ofPassphrase(Passphrase.choose(passphrase, environment));

@@ -17,7 +17,8 @@ import picocli.CommandLine.Option;
         name = "invite",
         description = {
             "Create a token that lets a new node join the cluster.",
-            "The new node does not need the cluster key. The token is short-lived and can be" + " used only once. Run this command as root on a node that has the cluster key."
+            "The new node does not need the cluster key. The token is short-lived and can be"
+                    + " used only once. Run this command as root on a node that has the cluster key."
         },
         footer = {"", "Example:", "  sudo carrel invite", "Then, on the new node:", "  sudo carrel join"})
 final class InviteCommand implements Callable<Integer> {
@@ -36,7 +37,9 @@ final class InviteCommand implements Callable<Integer> {
             names = "--roles",
             split = ",",
             paramLabel = "ROLES",
-            description = "Roles that the new node may have: agent (runs sessions), gateway (serves users), or" + " agent,gateway (the default). A node with only the agent role cannot act on behalf of" + " users.")
+            description = "Roles that the new node may have: agent (runs sessions), gateway (serves users), or"
+                    + " agent,gateway (the default). A node with only the agent role cannot act on behalf of"
+                    + " users.")
     List<String> roles = List.of();
 
     InviteCommand(CommandEnvironment environment) {
@@ -45,7 +48,7 @@ final class InviteCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, Failure {
-        InvitationAnswer made = server.client(environment)
+        InvitationAnswer made = server.localClient(environment, "carrel invite")
                 .post(
                         ApiWords.INVITATIONS,
                         new InvitationRequest(
@@ -56,8 +59,10 @@ final class InviteCommand implements Callable<Integer> {
             environment.out().println(made.token());
             environment
                     .err()
-                    .println(
-                            "This token lets one node join as " + String.join(",", made.roles()) + " and expires at " + made.expires() + ". On the new node, run \"carrel join\" as root and paste the token at the prompt." + " Keep the token secret: anyone who has it can add a node to the cluster.");
+                    .println("This token lets one node join as " + String.join(",", made.roles()) + " and expires at "
+                            + made.expires()
+                            + ". On the new node, run \"carrel join\" as root and paste the token at the prompt."
+                            + " Keep the token secret: anyone who has it can add a node to the cluster.");
         }
         return Exit.OK.code();
     }

@@ -10,6 +10,7 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.api.ApiClient;
+import org.carrel.api.ApiException;
 import org.carrel.api.ApiWords;
 import org.carrel.api.Me;
 import org.carrel.api.ServerAddress;
@@ -29,7 +30,8 @@ final class ServerOptions {
     @Option(
             names = "--url",
             paramLabel = "URL",
-            description = "URL of Carrel, or unix:/path/to/socket (default: CARREL_URL if set, otherwise " + USUAL + ").")
+            description =
+                    "URL of Carrel, or unix:/path/to/socket (default: CARREL_URL if set, otherwise " + USUAL + ").")
     Optional<String> url = Optional.empty();
 
     @Option(names = "--json", description = "Print the output as JSON.")
@@ -38,8 +40,8 @@ final class ServerOptions {
     @Option(
             names = "--ca",
             paramLabel = "FILE",
-            description =
-                    "PEM file of CA certificates to trust instead of the system's, or Carrel's own certificate" + " if it is self-signed (default: CARREL_CA if set, otherwise ~/.config/carrel/ca.pem).")
+            description = "PEM file of CA certificates to trust instead of the system's, or Carrel's own certificate"
+                    + " if it is self-signed (default: CARREL_CA if set, otherwise ~/.config/carrel/ca.pem).")
     Optional<Path> authorities = Optional.empty();
 
     /// where the token stands that was sent
@@ -65,6 +67,27 @@ final class ServerOptions {
         sent = token.map(Token::from);
         warnIfReadable(address, environment);
         return trusting(ApiClient.withToken(address, token.get().text()), environment);
+    }
+
+    /// For requests that a node accepts only on its local socket. No token is sent, since none would help.
+    /// @param command for the error message
+    /// @throws Failure if only a web address responds. If the user named that address, the local socket is not used
+    ///     in its place, because the address may belong to another cluster
+    ApiClient localClient(CommandEnvironment environment, String command) throws IOException, Failure {
+        ApiClient client = trusting(ApiClient.anonymous(address(environment, true)), environment);
+        if (client.isLocal()) return client;
+        try {
+            client.get(ApiWords.ME, Me.class);
+        } catch (ApiException running) {
+            // any response will do: a Carrel that is not running has another message and exit code
+        }
+        throw new Failure(
+                Exit.NOT_SIGNED_IN,
+                "\"" + command + "\" works only through Carrel's local socket. Run the command on a node, as root or as"
+                        + " the user that Carrel runs as"
+                        + (named(environment).isPresent()
+                                ? ", without --url or CARREL_URL."
+                                : ". If the settings file is not in the default location, set CARREL_CONFIG."));
     }
 
     /// Pipelines name server and key by `CONNECT_SERVER` and `CONNECT_API_KEY`. These count only as a pair, and where
@@ -102,7 +125,8 @@ final class ServerOptions {
         if (!me.admin() && me.groups().contains("admin"))
             throw new Failure(
                     Exit.NOT_SIGNED_IN,
-                    "Showing data for all users requires a token with the scope" + " \"admin\". Your token does not have this scope.\n"
+                    "Showing data for all users requires a token with the scope"
+                            + " \"admin\". Your token does not have this scope.\n"
                             + ErrorSentences.withRight(
                                     "admin", asked(environment).get()));
         return me.admin();
@@ -157,7 +181,9 @@ final class ServerOptions {
         if (address instanceof ServerAddress.Web web && !web.tls() && !web.isLoopback())
             environment
                     .err()
-                    .println("warning: the connection to " + web.host() + " is not encrypted, so your token or password could" + " be intercepted. Use an https:// address.");
+                    .println("warning: the connection to " + web.host()
+                            + " is not encrypted, so your token or password could"
+                            + " be intercepted. Use an https:// address.");
     }
 
     private static Optional<Token> token(CommandEnvironment environment) throws IOException {
@@ -182,7 +208,9 @@ final class ServerOptions {
         Set<PosixFilePermission> others = EnumSet.of(PosixFilePermission.GROUP_READ, PosixFilePermission.OTHERS_READ);
         others.retainAll(Files.getPosixFilePermissions(file));
         if (!others.isEmpty())
-            environment.err().println("warning: " + file + " is readable by other users. To fix this, run: chmod 600 " + file);
+            environment
+                    .err()
+                    .println("warning: " + file + " is readable by other users. To fix this, run: chmod 600 " + file);
         return token;
     }
 
