@@ -30,7 +30,10 @@ final class AppsCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(arity = "0..1", paramLabel = "APP", description = "List the options that you can choose when you start this app.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "APP",
+            description = "List the options that you can choose when you start this app.")
     Optional<String> app = Optional.empty();
 
     AppsCommand(CommandEnvironment environment) {
@@ -78,7 +81,8 @@ final class AppsCommand implements Callable<Integer> {
                 Formatting.bytes(option.memoryBytes()),
                 Integer.toString(option.gpus()),
                 Optional.ofNullable(option.obstacle())
-                        .or(() -> Optional.ofNullable(option.place()).map(place -> "full; position " + place + " in the queue"))
+                        .or(() -> Optional.ofNullable(option.place())
+                                .map(place -> "full; position " + place + " in the queue"))
                         .orElse("room"));
     }
 

@@ -37,14 +37,17 @@ record BrowserToken(ServerOptions server, CommandEnvironment environment) {
         long seconds = Objects.requireNonNullElse(wanted.expiresIn(), DAY);
         environment
                 .err()
-                .println("Open this page, and approve the request if the page shows the code " + digest.substring(0, SHOWN) + ":\n  " + address.text() + "/account?token=" + digest + "&scopes=" + String.join(",", scopes) + "&expires=" + seconds);
+                .println("Open this page, and approve the request if the page shows the code "
+                        + digest.substring(0, SHOWN) + ":\n  " + address.text() + "/account?token=" + digest
+                        + "&scopes=" + String.join(",", scopes) + "&expires=" + seconds);
         ApiClient client = server.trusting(ApiClient.withToken(address, token), environment);
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (!holds(client)) {
             if (System.nanoTime() > deadline)
                 throw new Failure(
                         Exit.NOT_SIGNED_IN,
-                        "The token request was not approved within " + PATIENCE.toMinutes() + " minutes. Run the command again.");
+                        "The token request was not approved within " + PATIENCE.toMinutes()
+                                + " minutes. Run the command again.");
             Thread.sleep(PAUSE);
         }
         return new TokenAnswer(

@@ -17,8 +17,7 @@ final class CommandGroups {
     }
 
     private static final List<Group> GROUPS = List.of(
-            new Group(
-                    "Commands for users:", "apps start sessions logs stop extend share quota ledger token tunnel"),
+            new Group("Commands for users:", "apps start sessions logs stop extend share quota ledger token tunnel"),
             new Group("Commands for publishing apps:", "publish published"),
             new Group(
                     "Commands for administrators:",
@@ -44,7 +43,8 @@ final class CommandGroups {
         StringBuilder text = new StringBuilder();
         for (Group group : GROUPS) text.append(section(help, group));
         List<String> others = help.subcommands().keySet().stream()
-                .filter(name -> GROUPS.stream().noneMatch(group -> group.commands().contains(name)))
+                .filter(name ->
+                        GROUPS.stream().noneMatch(group -> group.commands().contains(name)))
                 .toList();
         return text.append(section(help, new Group("Other commands:", others))).toString();
     }

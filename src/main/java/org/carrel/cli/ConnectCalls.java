@@ -113,6 +113,7 @@ final class ConnectCalls {
         }
         throw new Failure(
                 Exit.UNAVAILABLE,
-                "Carrel at " + client.address().text() + " stopped responding. The deployment may still be" + " running. To check the result, run: carrel published");
+                "Carrel at " + client.address().text() + " stopped responding. The deployment may still be"
+                        + " running. To check the result, run: carrel published");
     }
 }

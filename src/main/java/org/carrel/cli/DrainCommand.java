@@ -30,11 +30,17 @@ abstract class DrainCommand implements Callable<Integer> {
 
     @Command(
             name = "drain",
-            description = {"Stop placing new sessions on a node.", "Running sessions continue. The node stays drained after a restart."},
+            description = {
+                "Stop placing new sessions on a node.",
+                "Running sessions continue. The node stays drained after a restart."
+            },
             footer = {"", "Example:", "  carrel drain n3"})
     static final class On extends DrainCommand {
         On(CommandEnvironment environment) {
-            super(environment, "drain", " no longer accepts new sessions. You can shut the node down once its sessions have ended.");
+            super(
+                    environment,
+                    "drain",
+                    " no longer accepts new sessions. You can shut the node down once its sessions have ended.");
         }
     }
 

@@ -71,7 +71,9 @@ final class ErrorSentences {
 
     private static String unproved(Asked asked) {
         return asked.token()
-                        .map(where -> "The token in " + where + " is not valid for " + asked.server() + ". The token has expired, was revoked, or belongs to" + " another server.\nTo get a new token, run: ")
+                        .map(where -> "The token in " + where + " is not valid for " + asked.server()
+                                + ". The token has expired, was revoked, or belongs to"
+                                + " another server.\nTo get a new token, run: ")
                         .orElse(asked.server() + " requires authentication.\nTo get a token, run: ")
                 + asked.get();
     }
@@ -86,19 +88,22 @@ final class ErrorSentences {
 
     /// The next step of who may more than the token at hand.
     static String withRight(String scope, String get) {
-        return "If your account has this permission, get a token with the required scope: " + get.replaceAll(" --scope .*", "") + " --scope "
-                + (scope.equals("use") ? scope : "use," + scope);
+        return "If your account has this permission, get a token with the required scope: "
+                + get.replaceAll(" --scope .*", "") + " --scope " + (scope.equals("use") ? scope : "use," + scope);
     }
 
     private static String unreachable(Asked asked) {
-        return "Could not connect to Carrel at " + asked.server() + ". Check that Carrel is running, or specify another address with --url or CARREL_URL";
+        return "Could not connect to Carrel at " + asked.server()
+                + ". Check that Carrel is running, or specify another address with --url or CARREL_URL";
     }
 
     private static String encryption(SSLException refused, Asked asked) {
         for (Throwable cause = refused; cause != null; cause = cause.getCause()) {
             String what = String.valueOf(cause.getMessage());
             if (what.contains("PKIX path building"))
-                return "The certificate of " + asked.server() + " is not signed by a trusted certificate authority.\nIf you trust the issuer, specify its" + " certificate with --ca FILE or CARREL_CA, or save it as ~/.config/carrel/ca.pem";
+                return "The certificate of " + asked.server()
+                        + " is not signed by a trusted certificate authority.\nIf you trust the issuer, specify its"
+                        + " certificate with --ca FILE or CARREL_CA, or save it as ~/.config/carrel/ca.pem";
             if (cause instanceof CertificateException && what.startsWith("No "))
                 return "The certificate of " + asked.server() + " does not match the host name: " + what;
             if (what.contains("Unsupported or unrecognized SSL message"))

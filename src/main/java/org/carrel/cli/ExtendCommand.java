@@ -24,10 +24,15 @@ final class ExtendCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "ID|APP", description = "Session ID, or the app name if you have only one session of that app.")
+    @Parameters(
+            paramLabel = "ID|APP",
+            description = "Session ID, or the app name if you have only one session of that app.")
     String word = "";
 
-    @Option(names = "--name", paramLabel = "NAME", description = "Session name, if you have several sessions of the app.")
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "Session name, if you have several sessions of the app.")
     Optional<String> name = Optional.empty();
 
     ExtendCommand(CommandEnvironment environment) {
@@ -42,7 +47,8 @@ final class ExtendCommand implements Callable<Integer> {
         if (Boolean.TRUE.equals(session.stopsAnyway()) && session.stopsAt() != null && "warn".equals(session.verdict()))
             throw new Failure(
                     Exit.FAILED,
-                    "The session cannot be extended: " + Formatting.clean(String.valueOf(session.reason())) + ". Save your work.");
+                    "The session cannot be extended: " + Formatting.clean(String.valueOf(session.reason()))
+                            + ". Save your work.");
         SessionInfo now = client.post(ApiWords.SESSIONS + "/" + session.id() + "/extend", Map.of(), SessionInfo.class);
         if (server.json) environment.out().println(Json.pretty(now));
         else environment.out().println("Extended the session. Its idle timeout has been reset.");

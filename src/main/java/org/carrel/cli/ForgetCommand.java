@@ -21,7 +21,10 @@ import picocli.CommandLine.Parameters;
         name = "forget",
         description = {
             "Remove a node from the cluster, or revoke its access.",
-            "Without options, remove a node that is permanently" + " gone from the node list of every other node.", "With --revoke, all nodes also refuse connections from the node immediately, even" + " if it is still running. If the revoked node has a copy of the cluster key," + " create a new key; otherwise the node could rejoin under a new identity."
+            "Without options, remove a node that is permanently gone from the node list of every other node.",
+            "With --revoke, all nodes also refuse connections from the node immediately, even"
+                    + " if it is still running. If the revoked node has a copy of the cluster key,"
+                    + " create a new key; otherwise the node could rejoin under a new identity."
         },
         footer = {
             "",
@@ -40,7 +43,8 @@ final class ForgetCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "NODE",
             arity = "0..1",
-            description = "Name of the node, as shown by `carrel nodes`. With" + " --revoke or --undo, you can also give the node ID.")
+            description = "Name of the node, as shown by `carrel nodes`. With"
+                    + " --revoke or --undo, you can also give the node ID.")
     String name = "";
 
     @ArgGroup
@@ -69,7 +73,10 @@ final class ForgetCommand implements Callable<Integer> {
     public Integer call() throws IOException, Failure {
         if (what.list != name.isEmpty())
             throw new Failure(
-                    Exit.USAGE, what.list ? "--list cannot be used with a node name." : "A node name is required. To list the nodes, run: carrel nodes");
+                    Exit.USAGE,
+                    what.list
+                            ? "--list cannot be used with a node name."
+                            : "A node name is required. To list the nodes, run: carrel nodes");
         if (!what.list && !name.matches("[a-z0-9-]{1,63}"))
             throw new Failure(Exit.USAGE, "\"" + Formatting.clean(name) + "\" is not a valid node name.");
         ApiClient client = server.client(environment);
@@ -81,7 +88,8 @@ final class ForgetCommand implements Callable<Integer> {
 
     private void forget(ApiClient client) throws IOException, Failure {
         String question = what.revoke
-                ? "Revoke node " + name + "? All other nodes will refuse its connections, and" + " users will lose their sessions on it. [y/N] "
+                ? "Revoke node " + name + "? All other nodes will refuse its connections, and"
+                        + " users will lose their sessions on it. [y/N] "
                 : "Remove node " + name + "? Users will lose access to any sessions still running on it. [y/N] ";
         if (environment.terminal() && !yes && !isYes(question))
             throw new Failure(Exit.FAILED, "Canceled. The node was not removed.");
@@ -92,7 +100,9 @@ final class ForgetCommand implements Callable<Integer> {
         if (!environment.terminal() && !yes)
             environment
                     .err()
-                    .println((what.revoke ? "Users have lost their sessions on " : "Users have lost access to any sessions still running on ")
+                    .println((what.revoke
+                                    ? "Users have lost their sessions on "
+                                    : "Users have lost access to any sessions still running on ")
                             + Formatting.clean(node.name())
                             + ". Use --yes to suppress this warning.");
         if (server.json) environment.out().println(Json.pretty(node));
@@ -101,7 +111,8 @@ final class ForgetCommand implements Callable<Integer> {
             environment.out().println("Revoked node " + Formatting.clean(node.name()) + ".");
             environment
                     .err()
-                    .println("If the revoked node has a copy of the cluster key, create a new key for the" + " other nodes. Otherwise the node could rejoin under a new identity.");
+                    .println("If the revoked node has a copy of the cluster key, create a new key for the"
+                            + " other nodes. Otherwise the node could rejoin under a new identity.");
         }
     }
 
@@ -110,7 +121,8 @@ final class ForgetCommand implements Callable<Integer> {
         else
             environment
                     .out()
-                    .println("Node " + Formatting.clean(node.name()) + " is no longer revoked. Restart Carrel on that node to rejoin the cluster.");
+                    .println("Node " + Formatting.clean(node.name())
+                            + " is no longer revoked. Restart Carrel on that node to rejoin the cluster.");
     }
 
     private void list(List<ShutOutInfo> out) {

@@ -22,8 +22,11 @@ import picocli.CommandLine.Parameters;
         name = "home",
         description = {
             "Show, move or restore users' home directories.",
-            "Use this command when the nodes do not share home directories. `move` copies a home" + " directory to another node, verifies the copy, and only then switches the user to that" + " node.",
-            "If a node has failed, `restore` switches a user to the" + " replica of their home directory on another node."
+            "Use this command when the nodes do not share home directories. `move` copies a home"
+                    + " directory to another node, verifies the copy, and only then switches the user to that"
+                    + " node.",
+            "If a node has failed, `restore` switches a user to the"
+                    + " replica of their home directory on another node."
         },
         footer = {
             "",
@@ -34,7 +37,8 @@ import picocli.CommandLine.Parameters;
             "  carrel home restore ada",
             "  carrel home restore --of n3",
             "",
-            "After a move, the old home directory stays on the old node," + " next to the other home directories, as .aside.USER.TIME."
+            "After a move, the old home directory stays on the old node,"
+                    + " next to the other home directories, as .aside.USER.TIME."
         })
 final class HomeCommand implements Callable<Integer> {
     private final CommandEnvironment environment;
@@ -42,7 +46,10 @@ final class HomeCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Option(names = "--of", paramLabel = "NODE", description = "With restore: restore every user whose home directory is on NODE.")
+    @Option(
+            names = "--of",
+            paramLabel = "NODE",
+            description = "With restore: restore every user whose home directory is on NODE.")
     Optional<String> of = Optional.empty();
 
     @Parameters(
@@ -53,7 +60,8 @@ final class HomeCommand implements Callable<Integer> {
 
     @Option(
             names = "--without-files",
-            description = "With move: do not copy the files, and start with an empty home" + " directory. Use this when the old node is permanently gone.")
+            description = "With move: do not copy the files, and start with an empty home"
+                    + " directory. Use this when the old node is permanently gone.")
     boolean withoutFiles;
 
     @Option(names = "--yes", description = "Skip the confirmation prompt.")
@@ -69,7 +77,8 @@ final class HomeCommand implements Callable<Integer> {
         HomeCopies copies = new HomeCopies(environment, client, server.json);
         if (words.size() == 1 && words.getFirst().equals("restore") && of.isPresent())
             return copies.restore(copies.ofNode(of.get()), yes);
-        if (of.isPresent()) throw new Failure(Exit.USAGE, "--of can only be used like this: carrel home restore --of NODE");
+        if (of.isPresent())
+            throw new Failure(Exit.USAGE, "--of can only be used like this: carrel home restore --of NODE");
         if (words.isEmpty()) return list(client);
         if (words.size() == 1) return show(client.get(path(words.getFirst()), HomeInfo.class));
         if (words.size() == 3 && words.getFirst().equals("move")) return move(client, words.get(1), words.get(2));
@@ -77,7 +86,8 @@ final class HomeCommand implements Callable<Integer> {
             return copies.restore(List.of(client.get(path(words.get(1)), HomeInfo.class)), yes);
         throw new Failure(
                 Exit.USAGE,
-                "Invalid arguments. Use one of: carrel home, carrel home USER," + " carrel home move USER NODE, carrel home restore USER");
+                "Invalid arguments. Use one of: carrel home, carrel home USER,"
+                        + " carrel home move USER NODE, carrel home restore USER");
     }
 
     private static String path(String user) throws Failure {
@@ -89,7 +99,11 @@ final class HomeCommand implements Callable<Integer> {
     private int list(ApiClient client) throws IOException {
         List<HomeInfo> homes = client.list(ApiWords.HOMES, HomeInfo.class);
         if (server.json) environment.out().println(Json.pretty(Map.of("items", homes)));
-        else if (homes.isEmpty()) environment.err().println("No home directories to list. Either no user has one yet, or the nodes use shared storage.");
+        else if (homes.isEmpty())
+            environment
+                    .err()
+                    .println(
+                            "No home directories to list. Either no user has one yet, or the nodes use shared storage.");
         else
             Formatting.table(
                             List.of("USER", "NODE", "COPY"),
@@ -116,19 +130,24 @@ final class HomeCommand implements Callable<Integer> {
                 HomeCopies.newest(home).map(it -> ", with a replica on " + it).orElse("");
         String returned = home.returnedFrom() == null || home.returnedIn() == null
                 ? ""
-                : " Files that were different on " + Formatting.clean(home.returnedFrom()) + " are saved in the folder \"" + Formatting.clean(home.returnedIn()) + "\" in the home directory.";
+                : " Files that were different on " + Formatting.clean(home.returnedFrom())
+                        + " are saved in the folder \"" + Formatting.clean(home.returnedIn())
+                        + "\" in the home directory.";
         return "The home directory of " + user + " is on " + Formatting.clean(home.node()) + copy + "." + returned;
     }
 
     private int move(ApiClient client, String user, String to) throws IOException, Failure, InterruptedException {
-        String question = "Give " + Formatting.clean(user) + " an empty home directory on " + Formatting.clean(to) + " without copying their files? [y/N] ";
+        String question = "Give " + Formatting.clean(user) + " an empty home directory on " + Formatting.clean(to)
+                + " without copying their files? [y/N] ";
         if (withoutFiles && environment.terminal() && !yes && !isYes(question))
             throw new Failure(Exit.FAILED, "Canceled. The home directory was not moved.");
         HomeInfo home = client.post(path(user) + "/move", new HomeMoveRequest(to, !withoutFiles), HomeInfo.class);
         if (withoutFiles && !environment.terminal() && !yes)
             environment
                     .err()
-                    .println("The files of " + Formatting.clean(user) + " were not copied" + (home.moveFrom() == null ? "" : " from " + Formatting.clean(home.moveFrom())) + ", and the new home directory is empty. Use --yes to suppress this warning.");
+                    .println("The files of " + Formatting.clean(user) + " were not copied"
+                            + (home.moveFrom() == null ? "" : " from " + Formatting.clean(home.moveFrom()))
+                            + ", and the new home directory is empty. Use --yes to suppress this warning.");
         String said = "";
         while (state(home).equals("copying")) {
             String now = "Copying: " + bytes(home) + ".";
@@ -142,18 +161,22 @@ final class HomeCommand implements Callable<Integer> {
             throw new Failure(
                     Exit.FAILED,
                     "The home directory was not moved: "
-                            + Formatting.clean(Objects.requireNonNullElse(home.moveProblem(), "no reason was reported")));
+                            + Formatting.clean(
+                                    Objects.requireNonNullElse(home.moveProblem(), "no reason was reported")));
         if (!server.json)
             environment
                     .out()
-                    .println("The home directory of " + Formatting.clean(user) + " is now on " + Formatting.clean(to) + " (" + bytes(home) + ").");
+                    .println("The home directory of " + Formatting.clean(user) + " is now on " + Formatting.clean(to)
+                            + " (" + bytes(home) + ").");
         return Exit.OK.code();
     }
 
     private static String state(HomeInfo home) throws Failure {
         String state = home.moveState();
         if (state == null)
-            throw new Failure(Exit.FAILED, "Could not get the progress of the move. To check the result, run: carrel home " + home.user());
+            throw new Failure(
+                    Exit.FAILED,
+                    "Could not get the progress of the move. To check the result, run: carrel home " + home.user());
         return state;
     }
 

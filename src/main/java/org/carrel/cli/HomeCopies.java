@@ -40,7 +40,8 @@ record HomeCopies(CommandEnvironment environment, ApiClient client, boolean json
                     .err()
                     .println(Formatting.clean(home.user()) + ": "
                             + newest(home).map(copy -> "replica on " + copy).orElse("no replica"));
-        if (environment.terminal() && !yes && !isYes()) throw new Failure(Exit.FAILED, "Canceled. No home directory was restored.");
+        if (environment.terminal() && !yes && !isYes())
+            throw new Failure(Exit.FAILED, "Canceled. No home directory was restored.");
         List<HomeInfo> restored = new ArrayList<>();
         for (HomeInfo home : homes)
             try {
@@ -53,7 +54,8 @@ record HomeCopies(CommandEnvironment environment, ApiClient client, boolean json
             for (HomeInfo home : restored)
                 environment
                         .out()
-                        .println("The home directory of " + Formatting.clean(home.user()) + " is now on " + Formatting.clean(Objects.requireNonNullElse(home.node(), "-")) + ".");
+                        .println("The home directory of " + Formatting.clean(home.user()) + " is now on "
+                                + Formatting.clean(Objects.requireNonNullElse(home.node(), "-")) + ".");
         return restored.size() == homes.size() ? Exit.OK.code() : Exit.FAILED.code();
     }
 

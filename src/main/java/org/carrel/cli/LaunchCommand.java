@@ -21,8 +21,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "launch",
         description = {
-            "Set the number of replicas of a service, or list services.", "New replicas start on the least busy nodes that offer the" + " service. Excess replicas are stopped on the busiest nodes.",
-            "Each node restarts its replicas whenever they exit." + " Without arguments, this command lists the services."
+            "Set the number of replicas of a service, or list services.",
+            "New replicas start on the least busy nodes that offer the"
+                    + " service. Excess replicas are stopped on the busiest nodes.",
+            "Each node restarts its replicas whenever they exit."
+                    + " Without arguments, this command lists the services."
         },
         footer = {"", "Example:", "  carrel launch 2 nginx", "  carrel launch 0 nginx", "  carrel launch"})
 final class LaunchCommand implements Callable<Integer> {
@@ -38,7 +41,11 @@ final class LaunchCommand implements Callable<Integer> {
             description = "Number of replicas to run, from 0 to 1000.")
     Optional<Integer> copies = Optional.empty();
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "SERVICE", description = "Name of the service (an app that has the setting `service: true`).")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "SERVICE",
+            description = "Name of the service (an app that has the setting `service: true`).")
     Optional<String> app = Optional.empty();
 
     LaunchCommand(CommandEnvironment environment) {
@@ -48,7 +55,8 @@ final class LaunchCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, Failure {
         if (copies.isEmpty()) return list(server.client(environment));
-        String name = app.orElseThrow(() -> new Failure(Exit.USAGE, "A service name is required. Usage: carrel launch COPIES SERVICE"));
+        String name = app.orElseThrow(
+                () -> new Failure(Exit.USAGE, "A service name is required. Usage: carrel launch COPIES SERVICE"));
         if (!name.matches("[a-z0-9][a-z0-9_-]{0,39}"))
             throw new Failure(Exit.USAGE, "\"" + Formatting.clean(name) + "\" is not a valid service name.");
         if (copies.get() < 0 || copies.get() > 1000)
@@ -68,7 +76,10 @@ final class LaunchCommand implements Callable<Integer> {
                 if (step.what().equals("short")) return Exit.FAILED.code();
             }
         }
-        throw new Failure(Exit.FAILED, "The connection to Carrel was interrupted, but the change may still" + " be in progress. To check the services, run: carrel launch");
+        throw new Failure(
+                Exit.FAILED,
+                "The connection to Carrel was interrupted, but the change may still"
+                        + " be in progress. To check the services, run: carrel launch");
     }
 
     private void show(LaunchStep step) {

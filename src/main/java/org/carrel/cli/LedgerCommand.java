@@ -26,7 +26,8 @@ import picocli.CommandLine.Option;
         name = "ledger",
         description = {
             "Report usage: hours, CPU, memory and cost.",
-            "The report covers the current month unless you specify dates." + " Administrators see the usage of all users; other users see only their own."
+            "The report covers the current month unless you specify dates."
+                    + " Administrators see the usage of all users; other users see only their own."
         },
         footer = {
             "",
@@ -44,22 +45,34 @@ final class LedgerCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Option(names = "--by", paramLabel = "WHAT", description = "Group the report by user, group, app, place or all (default: user).")
+    @Option(
+            names = "--by",
+            paramLabel = "WHAT",
+            description = "Group the report by user, group, app, place or all (default: user).")
     Optional<String> by = Optional.empty();
 
-    @Option(names = "--from", paramLabel = "DAY", description = "First day of the report (default: the first day of the month given by --to).")
+    @Option(
+            names = "--from",
+            paramLabel = "DAY",
+            description = "First day of the report (default: the first day of the month given by --to).")
     Optional<String> from = Optional.empty();
 
     @Option(names = "--to", paramLabel = "DAY", description = "Last day to include in the report (default: today).")
     Optional<String> to = Optional.empty();
 
-    @Option(names = "--step", paramLabel = "STEP", description = "Print a separate row for each hour, day, week or month.")
+    @Option(
+            names = "--step",
+            paramLabel = "STEP",
+            description = "Print a separate row for each hour, day, week or month.")
     Optional<String> step = Optional.empty();
 
     @Option(names = "--user", paramLabel = "NAME", description = "Report only this user's usage.")
     Optional<String> user = Optional.empty();
 
-    @Option(names = "--app", paramLabel = "APP", description = "Report only this app's usage. With --machines, report only this pool's usage.")
+    @Option(
+            names = "--app",
+            paramLabel = "APP",
+            description = "Report only this app's usage. With --machines, report only this pool's usage.")
     Optional<String> app = Optional.empty();
 
     @Option(names = "--machines", description = "Report the usage of cloud instances instead of sessions.")
@@ -84,7 +97,8 @@ final class LedgerCommand implements Callable<Integer> {
         if (!usage.silent().isEmpty())
             environment
                     .err()
-                    .println("warning: the report is incomplete because these nodes did not respond: " + Formatting.clean(String.join(", ", usage.silent())));
+                    .println("warning: the report is incomplete because these nodes did not respond: "
+                            + Formatting.clean(String.join(", ", usage.silent())));
         return Exit.OK.code();
     }
 

@@ -29,10 +29,15 @@ final class LogsCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "ID|APP", description = "Session ID, or the app name if you have only one session of that app.")
+    @Parameters(
+            paramLabel = "ID|APP",
+            description = "Session ID, or the app name if you have only one session of that app.")
     String word = "";
 
-    @Option(names = "--name", paramLabel = "NAME", description = "Session name, if you have several sessions of the app.")
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "Session name, if you have several sessions of the app.")
     Optional<String> name = Optional.empty();
 
     @Option(

@@ -22,7 +22,8 @@ import picocli.CommandLine.Parameters;
         name = "meta",
         description = {
             "List, set or remove the metadata of a node.",
-            "Metadata is stored on the node's disk and is visible from" + " every other node. Do not store secrets in metadata."
+            "Metadata is stored on the node's disk and is visible from"
+                    + " every other node. Do not store secrets in metadata."
         },
         footer = {
             "",
@@ -44,7 +45,8 @@ final class MetaCommand implements Callable<Integer> {
             index = "1..*",
             arity = "0..*",
             paramLabel = "KEY=VALUE",
-            description = "Entries to set. A key has 1 to 64 characters (a-z 0-9" + " . _ -), and a value has up to 256 characters.")
+            description = "Entries to set. A key has 1 to 64 characters (a-z 0-9"
+                    + " . _ -), and a value has up to 256 characters.")
     List<String> entries = new ArrayList<>();
 
     @Option(names = "--remove", paramLabel = "KEY", description = "Remove the entry with this key. Can be repeated.")
@@ -79,7 +81,9 @@ final class MetaCommand implements Callable<Integer> {
             int equals = entry.indexOf('=');
             if (equals < 1)
                 throw new Failure(
-                        Exit.USAGE, "\"" + Formatting.clean(entry) + "\" is not in the form KEY=VALUE. To remove an entry, use --remove KEY.");
+                        Exit.USAGE,
+                        "\"" + Formatting.clean(entry)
+                                + "\" is not in the form KEY=VALUE. To remove an entry, use --remove KEY.");
             set.put(entry.substring(0, equals), entry.substring(equals + 1));
         }
         return set;

@@ -20,8 +20,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "nodes",
         description = {
-            "List the nodes of the cluster.", "The list shows the cluster as seen by the node that handles the request.",
-            "For Ansible, --ansible prints a static inventory, and --list and --host provide" + " a dynamic inventory. Use this two-line script as the dynamic inventory:",
+            "List the nodes of the cluster.",
+            "The list shows the cluster as seen by the node that handles the request.",
+            "For Ansible, --ansible prints a static inventory, and --list and --host provide"
+                    + " a dynamic inventory. Use this two-line script as the dynamic inventory:",
             "  #!/bin/sh",
             "  exec carrel nodes \"$@\""
         },
@@ -48,7 +50,10 @@ final class NodesCommand implements Callable<Integer> {
         @Option(names = "--list", description = "Print an Ansible dynamic inventory in JSON.")
         boolean list;
 
-        @Option(names = "--host", paramLabel = "NODE", description = "Print the Ansible host variables of this node in JSON.")
+        @Option(
+                names = "--host",
+                paramLabel = "NODE",
+                description = "Print the Ansible host variables of this node in JSON.")
         Optional<String> host = Optional.empty();
     }
 
@@ -95,7 +100,8 @@ final class NodesCommand implements Callable<Integer> {
                     .host(name)
                     .orElseThrow(() -> new Failure(
                             Exit.NOT_FOUND,
-                            "Node \"" + Formatting.clean(name) + "\" not found. To list the nodes, run: carrel nodes")));
+                            "Node \"" + Formatting.clean(name)
+                                    + "\" not found. To list the nodes, run: carrel nodes")));
         }
         return ansible.list || server.json ? line(inventory.list()) : inventory.yaml();
     }

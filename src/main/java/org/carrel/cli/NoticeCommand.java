@@ -25,7 +25,8 @@ import picocli.CommandLine.Parameters;
         name = "notice",
         description = {
             "Show a notice to all users.",
-            "The notice appears on every page and inside open apps, and replaces the previously" + " announced notice. Without TEXT, this command lists the current notices."
+            "The notice appears on every page and inside open apps, and replaces the previously"
+                    + " announced notice. Without TEXT, this command lists the current notices."
         },
         footer = {
             "",
@@ -45,14 +46,16 @@ final class NoticeCommand implements Callable<Integer> {
     @Option(
             names = "--until",
             paramLabel = "TIME",
-            description =
-                    "When to remove the notice, in this computer's local time, such as 18:00 or" + " 2026-10-09T18:00. By default, the notice stays until you use --end.")
+            description = "When to remove the notice, in this computer's local time, such as 18:00 or"
+                    + " 2026-10-09T18:00. By default, the notice stays until you use --end.")
     String until = "";
 
     @Option(names = "--warning", description = "Show the notice as a warning.")
     boolean warning;
 
-    @Option(names = "--end", description = "Remove the announced notice. Notices defined in the settings file are not affected.")
+    @Option(
+            names = "--end",
+            description = "Remove the announced notice. Notices defined in the settings file are not affected.")
     boolean end;
 
     NoticeCommand(CommandEnvironment environment) {
@@ -62,7 +65,11 @@ final class NoticeCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, Failure {
         if (text.isBlank() && (warning || !until.isEmpty()) || end && !text.isBlank())
-            throw new Failure(Exit.USAGE, end ? "--end cannot be used with a notice text." : "The text of the notice is required with --until or --warning.");
+            throw new Failure(
+                    Exit.USAGE,
+                    end
+                            ? "--end cannot be used with a notice text."
+                            : "The text of the notice is required with --until or --warning.");
         ApiClient client = server.client(environment);
         if (end) end(client);
         else if (text.isBlank()) list(client.list(ApiWords.NOTICES, NoticeInfo.class));

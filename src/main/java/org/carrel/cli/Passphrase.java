@@ -17,7 +17,8 @@ public final class Passphrase {
         String words = file.isPresent()
                 ? ServerOptions.read(file.get(), environment)
                 : environment.askSecret().apply("Passphrase: ").orElse("");
-        if (words.isEmpty()) throw new IOException("A passphrase is required. Enter one at the prompt, or use --passphrase-file.");
+        if (words.isEmpty())
+            throw new IOException("A passphrase is required. Enter one at the prompt, or use --passphrase-file.");
         return words.toCharArray();
     }
 

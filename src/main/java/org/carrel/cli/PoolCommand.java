@@ -91,7 +91,10 @@ final class PoolCommand implements Runnable {
 
     @Command(
             name = "resize",
-            description = {"Change the number of machines in a pool.", "The new size is kept across restarts until you" + " change the pool's size in the settings file."},
+            description = {
+                "Change the number of machines in a pool.",
+                "The new size is kept across restarts until you change the pool's size in the settings file."
+            },
             footer = {
                 "",
                 "Example:",
@@ -100,10 +103,16 @@ final class PoolCommand implements Runnable {
                 "Shrinking a pool terminates only unused machines. No user loses a machine."
             })
     static final class Resize extends Change {
-        @Option(names = "--min-free", paramLabel = "N", description = "Number of free machines to keep ready for users (default: unchanged).")
+        @Option(
+                names = "--min-free",
+                paramLabel = "N",
+                description = "Number of free machines to keep ready for users (default: unchanged).")
         Optional<Integer> minFree = Optional.empty();
 
-        @Option(names = "--max", paramLabel = "N", description = "Maximum number of machines, from 1 to 1000 (default: unchanged).")
+        @Option(
+                names = "--max",
+                paramLabel = "N",
+                description = "Maximum number of machines, from 1 to 1000 (default: unchanged).")
         Optional<Integer> max = Optional.empty();
 
         Resize(CommandEnvironment environment) {
@@ -112,14 +121,16 @@ final class PoolCommand implements Runnable {
 
         @Override
         PoolInfo ask(ApiClient client, String path) throws IOException, Failure {
-            if (minFree.isEmpty() && max.isEmpty()) throw new Failure(Exit.USAGE, "Specify --min-free, --max, or both.");
+            if (minFree.isEmpty() && max.isEmpty())
+                throw new Failure(Exit.USAGE, "Specify --min-free, --max, or both.");
             return client.post(
                     path + "/resize", new PoolSizeRequest(minFree.orElse(null), max.orElse(null)), PoolInfo.class);
         }
 
         @Override
         String said(PoolInfo now) {
-            return now.name() + " now keeps " + now.minFree() + " free and has a maximum of " + now.max() + " machines.";
+            return now.name() + " now keeps " + now.minFree() + " free and has a maximum of " + now.max()
+                    + " machines.";
         }
     }
 
@@ -139,7 +150,8 @@ final class PoolCommand implements Runnable {
 
         @Override
         String said(PoolInfo now) {
-            return "Pool " + now.name() + " is draining and no longer assigns machines to users. Machines in use: " + now.assigned() + ". To undo this, run: carrel pool undrain " + now.name();
+            return "Pool " + now.name() + " is draining and no longer assigns machines to users. Machines in use: "
+                    + now.assigned() + ". To undo this, run: carrel pool undrain " + now.name();
         }
     }
 
@@ -171,7 +183,9 @@ final class PoolCommand implements Runnable {
         @Parameters(index = "1", paramLabel = "MACHINE", description = "Slot number or instance ID of the machine.")
         String machine = "";
 
-        @Option(names = "--now", description = "Terminate the machine immediately, even if it is in use. Unsaved work is lost.")
+        @Option(
+                names = "--now",
+                description = "Terminate the machine immediately, even if it is in use. Unsaved work is lost.")
         boolean now;
 
         @Option(names = "--yes", description = "Skip the confirmation prompt.")
@@ -188,23 +202,26 @@ final class PoolCommand implements Runnable {
                     .findFirst()
                     .orElseThrow(() -> new Failure(
                             Exit.NOT_FOUND,
-                            "Machine \"" + Formatting.clean(machine) + "\" not found in this pool. To list the machines, run: carrel pools "
-                                    + name));
+                            "Machine \"" + Formatting.clean(machine)
+                                    + "\" not found in this pool. To list the machines, run: carrel pools " + name));
             if (now && slot.user() != null && !yes && !isAgreed(slot.user()))
-                throw new Failure(Exit.FAILED, "The machine was not terminated. To skip the confirmation prompt, use --yes.");
+                throw new Failure(
+                        Exit.FAILED, "The machine was not terminated. To skip the confirmation prompt, use --yes.");
             return client.post(path + "/slots/" + slot.number() + "/retire", new RetireRequest(now), PoolInfo.class);
         }
 
         /// A script has to say `--yes`: nobody reads the question there.
         private boolean isAgreed(String user) {
-            String question =
-                    "This machine is assigned to " + Formatting.clean(user) + ". Terminate it now? Unsaved work will be lost. [y/N] ";
+            String question = "This machine is assigned to " + Formatting.clean(user)
+                    + ". Terminate it now? Unsaved work will be lost. [y/N] ";
             return environment.isAgreed(question);
         }
 
         @Override
         String said(PoolInfo pool) {
-            return now ? "The machine is being terminated." : "The machine will not be assigned to users again, and will be terminated once it is unused.";
+            return now
+                    ? "The machine is being terminated."
+                    : "The machine will not be assigned to users again, and will be terminated once it is unused.";
         }
     }
 }

@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
         name = "pools",
         description = {
             "List the pools of cloud instances, or the machines in one pool.",
-            "With a pool name, the output also explains how many machines are kept warm and why." + " Only administrators can use this command. To change a pool, use `carrel pool`."
+            "With a pool name, the output also explains how many machines are kept warm and why."
+                    + " Only administrators can use this command. To change a pool, use `carrel pool`."
         },
         footer = {"", "Example:", "  carrel pools", "  carrel pools rstudio"})
 final class PoolsCommand implements Callable<Integer> {
@@ -65,7 +66,8 @@ final class PoolsCommand implements Callable<Integer> {
         for (String node : pools.silent())
             environment
                     .err()
-                    .println(Formatting.clean(node) + " is not responding. The pools that this node manages are not listed.");
+                    .println(Formatting.clean(node)
+                            + " is not responding. The pools that this node manages are not listed.");
     }
 
     private void one(PoolInfo pool) {

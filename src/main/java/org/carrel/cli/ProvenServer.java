@@ -19,7 +19,8 @@ final class ProvenServer {
     @Option(
             names = "--as",
             paramLabel = "USER",
-            description = "Authenticate as this user (default: the owner of your" + " token, or your login name on this computer).")
+            description = "Authenticate as this user (default: the owner of your"
+                    + " token, or your login name on this computer).")
     Optional<String> as = Optional.empty();
 
     @FunctionalInterface
@@ -56,6 +57,9 @@ final class ProvenServer {
                 if (withoutToken.status() != 401) throw withoutToken;
             }
         }
-        return environment.variable("USER").orElseThrow(() -> new Failure(Exit.USAGE, "Could not determine your user name. Specify it with --as."));
+        return environment
+                .variable("USER")
+                .orElseThrow(
+                        () -> new Failure(Exit.USAGE, "Could not determine your user name. Specify it with --as."));
     }
 }

@@ -28,8 +28,12 @@ import picocli.CommandLine.Parameters;
         name = "publish",
         description = {
             "Publish an app or a new version of an app, and print its URL.",
-            "This command needs a token with the scope \"publish\", or the variables" + " CONNECT_SERVER and CONNECT_API_KEY. The kind of app is read from" + " manifest.json, or detected from the files if there is no manifest." + " Packages are installed from the app's renv.lock or requirements.txt.",
-            "The upload excludes version control data, installed packages," + " caches, .Renviron, .env, and files listed in .rscignore."
+            "This command needs a token with the scope \"publish\", or the variables"
+                    + " CONNECT_SERVER and CONNECT_API_KEY. The kind of app is read from"
+                    + " manifest.json, or detected from the files if there is no manifest."
+                    + " Packages are installed from the app's renv.lock or requirements.txt.",
+            "The upload excludes version control data, installed packages,"
+                    + " caches, .Renviron, .env, and files listed in .rscignore."
         },
         footer = {
             "",
@@ -47,20 +51,23 @@ final class PublishCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "DIRECTORY", description = "Directory that contains the app. Use . for the current directory.")
+    @Parameters(
+            paramLabel = "DIRECTORY",
+            description = "Directory that contains the app. Use . for the current directory.")
     Path directory = Path.of("");
 
     @Option(
             names = "--name",
             paramLabel = "NAME",
-            description = "Name of the app (default: the directory name). If you already" + " have an app with this name, it gets a new version.")
+            description = "Name of the app (default: the directory name). If you already"
+                    + " have an app with this name, it gets a new version.")
     Optional<String> name = Optional.empty();
 
     @Option(
             names = "--app",
             paramLabel = "APP",
-            description =
-                    "Publish a new version of this app, as shown by `carrel" + " published`. You can use any app that you co-own.")
+            description = "Publish a new version of this app, as shown by `carrel"
+                    + " published`. You can use any app that you co-own.")
     Optional<String> app = Optional.empty();
 
     @Option(names = "--title", paramLabel = "TEXT", description = "Title to show on the app's tile in the portal.")
@@ -85,13 +92,19 @@ final class PublishCommand implements Callable<Integer> {
             description = "Pass this variable from your environment to the app as a secret. Can be repeated.")
     List<String> variables = new ArrayList<>();
 
-    @Option(names = "--follow-links", description = "Also upload the targets of symbolic links that point outside the directory.")
+    @Option(
+            names = "--follow-links",
+            description = "Also upload the targets of symbolic links that point outside the directory.")
     boolean followsLinks;
 
-    @Option(names = "--preview", description = "Build a preview that only the app's owners can open. The live version does not change.")
+    @Option(
+            names = "--preview",
+            description = "Build a preview that only the app's owners can open. The live version does not change.")
     boolean preview;
 
-    @Option(names = "--dry-run", description = "Show which files would be uploaded to which app, without changing anything.")
+    @Option(
+            names = "--dry-run",
+            description = "Show which files would be uploaded to which app, without changing anything.")
     boolean dryRun;
 
     PublishCommand(CommandEnvironment environment) {
@@ -100,7 +113,8 @@ final class PublishCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, Failure, InterruptedException {
-        if (name.isPresent() && app.isPresent()) throw new Failure(Exit.USAGE, "--name and --app cannot be used together.");
+        if (name.isPresent() && app.isPresent())
+            throw new Failure(Exit.USAGE, "--name and --app cannot be used together.");
         Map<String, String> values = values();
         Bundle bundle = bundle();
         if (!dryRun) summarize(bundle.contents());
@@ -109,7 +123,8 @@ final class PublishCommand implements Callable<Integer> {
         if (client.isLocal())
             throw new Failure(
                     Exit.NOT_SIGNED_IN,
-                    "Publishing requires a token, because every app must" + " be owned by a user.\nTo get a token, run: "
+                    "Publishing requires a token, because every app must"
+                            + " be owned by a user.\nTo get a token, run: "
                             + server.asked(environment).get());
         Optional<PublishedInfo> known = known(client);
         if (dryRun) foretell(bundle.contents(), known, client);
@@ -124,10 +139,13 @@ final class PublishCommand implements Callable<Integer> {
             if (!variable.matches("[A-Za-z_][A-Za-z0-9_]*"))
                 throw new Failure(
                         Exit.USAGE,
-                        "--env accepts only a variable name, because other users can see" + " command lines. Export the variable, then use --env NAME.");
+                        "--env accepts only a variable name, because other users can see"
+                                + " command lines. Export the variable, then use --env NAME.");
             String value = environment.environment().get(variable);
             if (value == null)
-                throw new Failure(Exit.USAGE, variable + " is not set in your environment. Export the variable, or remove its --env option.");
+                throw new Failure(
+                        Exit.USAGE,
+                        variable + " is not set in your environment. Export the variable, or remove its --env option.");
             values.put(variable, value);
         }
         return values;
@@ -155,7 +173,8 @@ final class PublishCommand implements Callable<Integer> {
         if (named.size() > 1)
             throw new Failure(
                     Exit.USAGE,
-                    "You own " + named.size() + " apps named \"" + Formatting.clean(name()) + "\". Choose one with --app. To list your apps, run: carrel published");
+                    "You own " + named.size() + " apps named \"" + Formatting.clean(name())
+                            + "\". Choose one with --app. To list your apps, run: carrel published");
         if (named.isEmpty()) return Optional.empty();
         return Optional.of(PublishedCommand.find(client, named.getFirst().guid()));
     }
@@ -190,15 +209,19 @@ final class PublishCommand implements Callable<Integer> {
                 .findFirst()
                 .orElseThrow(() -> new Failure(
                         Exit.FAILED,
-                        "The uploaded version has already been replaced by newer" + " versions. To list the versions, run: carrel published versions " + now.app()));
+                        "The uploaded version has already been replaced by newer"
+                                + " versions. To list the versions, run: carrel published versions " + now.app()));
         String url =
                 client.address().absolute(preview && version.previewUrl() != null ? version.previewUrl() : now.url());
         if (preview)
-            say(environment.err(), "To make this version live, run: carrel published use " + now.app() + " " + version.number());
+            say(
+                    environment.err(),
+                    "To make this version live, run: carrel published use " + now.app() + " " + version.number());
         else if (PublishedCommand.isOwnersOnly(now.permissions()))
             say(
                     environment.err(),
-                    "Only the app's owners can open it. To give another" + " user access, run: carrel published allow " + now.app() + " USER");
+                    "Only the app's owners can open it. To give another user access, run: carrel published allow "
+                            + now.app() + " USER");
         if (server.json)
             environment
                     .out()

@@ -89,7 +89,8 @@ final class PublishedCommand implements Callable<Integer> {
         if (!app.matches("[A-Za-z0-9_-]{1,64}"))
             throw new Failure(
                     Exit.USAGE,
-                    "\"" + Formatting.clean(app) + "\" is not a valid app name. Use a name from the APP column of \"carrel published\".");
+                    "\"" + Formatting.clean(app)
+                            + "\" is not a valid app name. Use a name from the APP column of \"carrel published\".");
         return client.get(ApiWords.PUBLISHED + "/" + app, PublishedInfo.class);
     }
 
@@ -199,8 +200,8 @@ final class PublishedCommand implements Callable<Integer> {
 
         @Override
         List<String> said(PublishedInfo now) {
-            return List.of(
-                    "New sessions of " + now.app() + " use version " + now.live() + ". Running sessions keep their current version.");
+            return List.of("New sessions of " + now.app() + " use version " + now.live()
+                    + ". Running sessions keep their current version.");
         }
     }
 
@@ -209,7 +210,10 @@ final class PublishedCommand implements Callable<Integer> {
             description = "Make a version live, building it first if necessary.",
             footer = {"", "Example:", "  carrel published use tides 3"})
     static final class Use extends Switch {
-        @Parameters(index = "1", paramLabel = "VERSION", description = "Version number, as shown by `carrel published versions`.")
+        @Parameters(
+                index = "1",
+                paramLabel = "VERSION",
+                description = "Version number, as shown by `carrel published versions`.")
         int number;
 
         Use(CommandEnvironment environment) {
@@ -224,7 +228,10 @@ final class PublishedCommand implements Callable<Integer> {
 
     @Command(
             name = "back",
-            description = {"Roll back to the previous live version.", "The rollback takes effect immediately. Run the command again to undo it."},
+            description = {
+                "Roll back to the previous live version.",
+                "The rollback takes effect immediately. Run the command again to undo it."
+            },
             footer = {"", "Example:", "  carrel published back tides"})
     static final class Back extends Switch {
         Back(CommandEnvironment environment) {
@@ -235,16 +242,26 @@ final class PublishedCommand implements Callable<Integer> {
         int version(PublishedInfo app) throws Failure {
             Integer former = app.former();
             if (former != null) return former;
-            throw new Failure(Exit.FAILED, "There is no previous live version to roll back to. To" + " list the versions, run: carrel published versions " + name);
+            throw new Failure(
+                    Exit.FAILED,
+                    "There is no previous live version to roll back to. To"
+                            + " list the versions, run: carrel published versions " + name);
         }
     }
 
     /// Changes who may open or own an app.
     abstract static class Permit extends OfOne {
-        @Parameters(index = "1..*", paramLabel = "USER", description = "Users whose access to the app you want to change.")
+        @Parameters(
+                index = "1..*",
+                paramLabel = "USER",
+                description = "Users whose access to the app you want to change.")
         List<String> users = new ArrayList<>();
 
-        @Option(names = "--group", paramLabel = "GROUP", split = ",", description = "Change access for the members of this group.")
+        @Option(
+                names = "--group",
+                paramLabel = "GROUP",
+                split = ",",
+                description = "Change access for the members of this group.")
         List<String> groups = new ArrayList<>();
 
         @Option(names = "--everybody", description = "Change access for all signed-in users.")
@@ -286,8 +303,8 @@ final class PublishedCommand implements Callable<Integer> {
             lines.add("Owners:  " + String.join(", ", now.permissions().owners()));
             lines.add("Open to: " + audience(now.permissions()));
             if (now.heldBack())
-                lines.add(
-                        "Other users cannot open this app until an administrator trusts it," + " because apps on this server share the portal's web origin.");
+                lines.add("Other users cannot open this app until an administrator trusts it,"
+                        + " because apps on this server share the portal's web origin.");
             return lines;
         }
     }
@@ -333,7 +350,9 @@ final class PublishedCommand implements Callable<Integer> {
                 if (!old.contains(one))
                     throw new Failure(
                             Exit.NOT_FOUND,
-                            "\"" + Formatting.clean(one) + "\" does not have this permission, so nothing was changed. To" + " see the current permissions, run: carrel published");
+                            "\"" + Formatting.clean(one)
+                                    + "\" does not have this permission, so nothing was changed. To"
+                                    + " see the current permissions, run: carrel published");
             return old.stream().filter(one -> !named.contains(one)).toList();
         }
 

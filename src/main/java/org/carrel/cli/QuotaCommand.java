@@ -39,8 +39,8 @@ import picocli.CommandLine.Parameters;
         })
 final class QuotaCommand implements Callable<Integer> {
     private static final Pattern MORE = Pattern.compile("\\+(\\d{1,4})([mhd]?)");
-    private static final String USAGE =
-            "Use one of: carrel quota, carrel quota USER, carrel" + " quota grant USER +10h, carrel quota end USER GRANT";
+    private static final String USAGE = "Use one of: carrel quota, carrel quota USER, carrel"
+            + " quota grant USER +10h, carrel quota end USER GRANT";
 
     private final CommandEnvironment environment;
 
@@ -53,10 +53,15 @@ final class QuotaCommand implements Callable<Integer> {
             description = "The user to show, or the grant to add or end. Without arguments, show your own quota.")
     List<String> words = List.of();
 
-    @Option(names = "--all", description = "Show all users who have a session or a grant, or who have used time this week.")
+    @Option(
+            names = "--all",
+            description = "Show all users who have a session or a grant, or who have used time this week.")
     boolean all;
 
-    @Option(names = "--expires", paramLabel = "TIME", description = "How long the grant lasts, such as 12h or 7d (default: 7d).")
+    @Option(
+            names = "--expires",
+            paramLabel = "TIME",
+            description = "How long the grant lasts, such as 12h or 7d (default: 7d).")
     Optional<String> expires = Optional.empty();
 
     QuotaCommand(CommandEnvironment environment) {
@@ -92,7 +97,9 @@ final class QuotaCommand implements Callable<Integer> {
     private static String id(String text) throws Failure {
         if (!text.matches("[a-z0-9]{1,16}"))
             throw new Failure(
-                    Exit.USAGE, "\"" + Formatting.clean(text) + "\" is not a valid grant ID. To list a user's grants, run: carrel quota USER");
+                    Exit.USAGE,
+                    "\"" + Formatting.clean(text)
+                            + "\" is not a valid grant ID. To list a user's grants, run: carrel quota USER");
         return text;
     }
 
@@ -103,7 +110,9 @@ final class QuotaCommand implements Callable<Integer> {
             Matcher more = MORE.matcher(word);
             if (!more.matches())
                 throw new Failure(
-                        Exit.USAGE, "\"" + Formatting.clean(word) + "\" is not a valid amount. Use a value such as +10h for time or +2 for sessions.");
+                        Exit.USAGE,
+                        "\"" + Formatting.clean(word)
+                                + "\" is not a valid amount. Use a value such as +10h for time or +2 for sessions.");
             int number = Integer.parseInt(more.group(1));
             switch (more.group(2)) {
                 case "m" -> seconds += Duration.ofMinutes(number).toSeconds();
@@ -133,8 +142,10 @@ final class QuotaCommand implements Callable<Integer> {
         quotas.stream()
                 .flatMap(quota -> quota.silent().stream())
                 .distinct()
-                .forEach(node ->
-                        environment.err().println(Formatting.clean(node) + " did not respond, so usage on that server is not included."));
+                .forEach(node -> environment
+                        .err()
+                        .println(
+                                Formatting.clean(node) + " did not respond, so usage on that server is not included."));
         return Exit.OK.code();
     }
 

@@ -21,7 +21,9 @@ import picocli.CommandLine.Option;
         name = "rserve",
         description = {
             "List or close Rserve connections.",
-            "The list covers the whole cluster and shows the resource usage of" + " each connection's R process. The state \"left\" means that R is" + " still computing although the client has disconnected."
+            "The list covers the whole cluster and shows the resource usage of"
+                    + " each connection's R process. The state \"left\" means that R is"
+                    + " still computing although the client has disconnected."
         },
         footer = {"", "Example:", "  carrel rserve", "  carrel rserve --end n2-4711"})
 final class RserveCommand implements Callable<Integer> {
@@ -32,10 +34,7 @@ final class RserveCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Option(
-            names = "--end",
-            paramLabel = "ID",
-            description = "Close this connection by stopping its R process.")
+    @Option(names = "--end", paramLabel = "ID", description = "Close this connection by stopping its R process.")
     Optional<String> end = Optional.empty();
 
     @Option(names = "--yes", description = "Skip the confirmation prompt.")
@@ -76,7 +75,10 @@ final class RserveCommand implements Callable<Integer> {
                         environment.colours())
                 .forEach(environment.out()::println);
         for (String node : all.silent())
-            environment.err().println(Formatting.clean(node) + " is not responding. Connections on this node may be missing from the list.");
+            environment
+                    .err()
+                    .println(Formatting.clean(node)
+                            + " is not responding. Connections on this node may be missing from the list.");
     }
 
     private static List<String> row(ConnectionInfo one) {
@@ -106,9 +108,12 @@ final class RserveCommand implements Callable<Integer> {
                 .findFirst()
                 .orElseThrow(() -> new Failure(
                         Exit.NOT_FOUND,
-                        "Connection \"" + Formatting.clean(id) + "\" not found. To list the connections, run: carrel rserve"));
-        String which = "the R process of " + Formatting.clean(or(one.client())) + " (" + Formatting.clean(one.app()) + ", " + one.state() + ", " + Formatting.span(Duration.ofSeconds(one.ageSeconds())) + ")";
-        if (environment.terminal() && !yes && !isMeant(id, which)) throw new Failure(Exit.FAILED, "Canceled. The R process was not stopped.");
+                        "Connection \"" + Formatting.clean(id)
+                                + "\" not found. To list the connections, run: carrel rserve"));
+        String which = "the R process of " + Formatting.clean(or(one.client())) + " (" + Formatting.clean(one.app())
+                + ", " + one.state() + ", " + Formatting.span(Duration.ofSeconds(one.ageSeconds())) + ")";
+        if (environment.terminal() && !yes && !isMeant(id, which))
+            throw new Failure(Exit.FAILED, "Canceled. The R process was not stopped.");
         ConnectionInfo ended = client.delete(ApiWords.CONNECTIONS + "/" + id, ConnectionInfo.class);
         if (!environment.terminal() && !yes)
             environment.err().println("Unsaved results in " + which + " are lost. Use --yes to suppress this warning.");
@@ -119,7 +124,8 @@ final class RserveCommand implements Callable<Integer> {
     private boolean isMeant(String id, String which) {
         return environment
                 .ask()
-                .apply("Stop " + which + "? Unsaved results will be lost. To confirm, type " + Formatting.clean(id) + ": ")
+                .apply("Stop " + which + "? Unsaved results will be lost. To confirm, type " + Formatting.clean(id)
+                        + ": ")
                 .map(String::strip)
                 .filter(id::equals)
                 .isPresent();

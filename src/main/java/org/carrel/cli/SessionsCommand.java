@@ -56,7 +56,10 @@ final class SessionsCommand implements Callable<Integer> {
     public Integer call() throws IOException, Failure {
         ApiClient client = server.client(environment);
         if (all && !server.seesAll(client, environment))
-            throw new Failure(Exit.NOT_SIGNED_IN, "Only administrators can list the sessions of all users." + " To list your own sessions, run: carrel sessions");
+            throw new Failure(
+                    Exit.NOT_SIGNED_IN,
+                    "Only administrators can list the sessions of all users."
+                            + " To list your own sessions, run: carrel sessions");
         all |= client.isLocal(); // who asks there has none of their own
         if (watch) return follow(client);
         List<SessionInfo> sessions =
@@ -174,14 +177,18 @@ final class SessionsCommand implements Callable<Integer> {
         if (since != null)
             environment
                     .err()
-                    .println(session.id() + ": server " + session.node() + " last responded " + Formatting.ago(since, now)
+                    .println(session.id() + ": server " + session.node() + " last responded "
+                            + Formatting.ago(since, now)
                             + (session.successor() == null
-                                    ? ". To restart the session on another server, run: carrel start " + session.app() + name + " --elsewhere"
+                                    ? ". To restart the session on another server, run: carrel start " + session.app()
+                                            + name + " --elsewhere"
                                     : ". Session " + session.successor() + " has replaced this session."));
         else if (session.successor() != null)
             environment
                     .err()
-                    .println(session.id() + ": this session is reachable again on " + session.node() + ", and its replacement " + session.successor() + " is also running. To stop the session that you do not need, run: carrel stop ID");
+                    .println(session.id() + ": this session is reachable again on " + session.node()
+                            + ", and its replacement " + session.successor()
+                            + " is also running. To stop the session that you do not need, run: carrel stop ID");
     }
 
     private void warn(SessionInfo session, Instant now) {

@@ -23,7 +23,8 @@ import picocli.CommandLine.Parameters;
         name = "share",
         description = {
             "Create a link that lets other users join your session.",
-            "Unless you use --look, users who join can do everything that you can" + " do in the session, including reading and changing your files."
+            "Unless you use --look, users who join can do everything that you can"
+                    + " do in the session, including reading and changing your files."
         },
         footer = {"", "Example:", "  carrel share faithful --look --for 2h"})
 final class ShareCommand implements Callable<Integer> {
@@ -32,13 +33,21 @@ final class ShareCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "ID|APP", description = "Session ID, or the app name if you have only one session of that app.")
+    @Parameters(
+            paramLabel = "ID|APP",
+            description = "Session ID, or the app name if you have only one session of that app.")
     String word = "";
 
-    @Option(names = "--name", paramLabel = "NAME", description = "Session name, if you have several sessions of the app.")
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "Session name, if you have several sessions of the app.")
     Optional<String> name = Optional.empty();
 
-    @Option(names = "--look", description = "Give view-only access: users see what you see but cannot" + " change anything. Available only for Shiny apps.")
+    @Option(
+            names = "--look",
+            description = "Give view-only access: users see what you see but cannot"
+                    + " change anything. Available only for Shiny apps.")
     boolean look;
 
     @Option(
@@ -47,7 +56,10 @@ final class ShareCommand implements Callable<Integer> {
             description = "How long the link and the access last, such as 15m or 2h (default: 1h, maximum: 1d).")
     Optional<String> time = Optional.empty();
 
-    @Option(names = "--people", paramLabel = "N", description = "Number of users who can join with the link (default: 1, maximum: 20).")
+    @Option(
+            names = "--people",
+            paramLabel = "N",
+            description = "Number of users who can join with the link (default: 1, maximum: 20).")
     Optional<Integer> people = Optional.empty();
 
     @Option(names = "--list", description = "List the users and links that have access to the session.")

@@ -32,7 +32,11 @@ import picocli.CommandLine.Parameters;
 /// `carrel start APP`
 @Command(
         name = "start",
-        description = {"Start a session of an app and print its URL.", "If the session is already running, this command only prints" + " the URL. Otherwise it also shows the startup progress."},
+        description = {
+            "Start a session of an app and print its URL.",
+            "If the session is already running, this command only prints"
+                    + " the URL. Otherwise it also shows the startup progress."
+        },
         footer = {
             "",
             "Example:",
@@ -62,16 +66,22 @@ final class StartCommand implements Callable<Integer> {
             description = "Select an option that the app offers, such as size=large. Repeat for each choice.")
     Map<String, String> choices = new LinkedHashMap<>();
 
-    @Option(names = "--on", paramLabel = "NODE", description = "Start the session on this server (default: the server with the most free capacity).")
+    @Option(
+            names = "--on",
+            paramLabel = "NODE",
+            description = "Start the session on this server (default: the server with the most free capacity).")
     Optional<String> on = Optional.empty();
 
-    @Option(names = "--queue", description = "If there is no free capacity, wait in the queue. Press Ctrl-C to stop waiting.")
+    @Option(
+            names = "--queue",
+            description = "If there is no free capacity, wait in the queue. Press Ctrl-C to stop waiting.")
     boolean queue;
 
     @Option(
             names = "--instead",
             paramLabel = "ID|APP",
-            description = "Stop this session of yours before starting the new one, for example" + " to stay within your session limit. Unsaved work is lost.")
+            description = "Stop this session of yours before starting the new one, for example"
+                    + " to stay within your session limit. Unsaved work is lost.")
     Optional<String> instead = Optional.empty();
 
     @Option(
@@ -108,7 +118,8 @@ final class StartCommand implements Callable<Integer> {
         Map<String, String> has = Optional.ofNullable(begun.choices()).orElse(Map.of());
         return has.entrySet().containsAll(choices.entrySet())
                 ? ""
-                : " It was started with the options " + Formatting.clean(has.toString()) + ". To use other options, stop the session first or choose a different --name.";
+                : " It was started with the options " + Formatting.clean(has.toString())
+                        + ". To use other options, stop the session first or choose a different --name.";
     }
 
     private void makeRoom(ApiClient client, String word) throws IOException, Failure {
@@ -129,7 +140,9 @@ final class StartCommand implements Callable<Integer> {
                     .append(session.name().equals("default") ? "" : " · " + Formatting.clean(session.name()))
                     .append(", started ")
                     .append(Formatting.ago(session.since(), environment.clock().instant()));
-        text.append("\nTo stop one of these sessions and start the new one, run: carrel start ").append(app).append(" --instead ID");
+        text.append("\nTo stop one of these sessions and start the new one, run: carrel start ")
+                .append(app)
+                .append(" --instead ID");
         return new Failure(Exit.UNAVAILABLE, text.toString());
     }
 
@@ -175,13 +188,15 @@ final class StartCommand implements Callable<Integer> {
     private String nextStep(String type, ApiClient client) throws IOException {
         return switch (type) {
             case HOLDER_SILENT ->
-                " To start a new session on another server, run: carrel start " + app + name.map(it -> " --name " + it).orElse("") + " --elsewhere";
+                " To start a new session on another server, run: carrel start " + app
+                        + name.map(it -> " --name " + it).orElse("") + " --elsewhere";
             case HOME_AWAY -> {
                 String user = client.get(ApiWords.ME, Me.class).user();
                 HomeInfo home = client.get(ApiWords.HOMES + "/" + user, HomeInfo.class);
                 yield HomeCopies.newest(home)
                         .filter(copy -> home.silentSince() != null)
-                        .map(copy -> " A replica of your home directory is on " + copy + ". To continue with the replica, run: carrel home restore " + Formatting.clean(user))
+                        .map(copy -> " A replica of your home directory is on " + copy
+                                + ". To continue with the replica, run: carrel home restore " + Formatting.clean(user))
                         .orElse("");
             }
             default -> "";
@@ -189,7 +204,8 @@ final class StartCommand implements Callable<Integer> {
     }
 
     private static String expected(WaitInfo wait) {
-        return " The expected wait is about " + Formatting.span(Duration.ofSeconds(wait.likelySeconds())) + ", and is unlikely to exceed " + Formatting.span(Duration.ofSeconds(wait.lateSeconds())) + ".";
+        return " The expected wait is about " + Formatting.span(Duration.ofSeconds(wait.likelySeconds()))
+                + ", and is unlikely to exceed " + Formatting.span(Duration.ofSeconds(wait.lateSeconds())) + ".";
     }
 
     private int finish(SessionInfo session, ApiClient client) {
@@ -231,8 +247,8 @@ final class StartCommand implements Callable<Integer> {
     }
 
     private static Failure failure(Optional<String> cause, @Nullable List<String> log) {
-        StringBuilder text =
-                new StringBuilder("The session failed to start: " + Formatting.clean(cause.orElse("no reason was reported")));
+        StringBuilder text = new StringBuilder(
+                "The session failed to start: " + Formatting.clean(cause.orElse("no reason was reported")));
         if (log != null && !log.isEmpty()) {
             text.append("\nLast log lines:");
             for (String line : log) text.append("\n    ").append(Formatting.clean(line));

@@ -26,13 +26,21 @@ final class StopCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "ID|APP", description = "Session ID, or the app name if you have only one session of that app.")
+    @Parameters(
+            paramLabel = "ID|APP",
+            description = "Session ID, or the app name if you have only one session of that app.")
     String word = "";
 
-    @Option(names = "--name", paramLabel = "NAME", description = "Session name, if you have several sessions of the app.")
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "Session name, if you have several sessions of the app.")
     Optional<String> name = Optional.empty();
 
-    @Option(names = "--reason", paramLabel = "TEXT", description = "Reason for stopping the session, shown to the session's owner.")
+    @Option(
+            names = "--reason",
+            paramLabel = "TEXT",
+            description = "Reason for stopping the session, shown to the session's owner.")
     Optional<String> reason = Optional.empty();
 
     @Option(names = "--yes", description = "Skip the confirmation prompt.")

@@ -27,7 +27,9 @@ import picocli.CommandLine.Option;
         name = "token",
         description = {
             "Create, list or revoke your API tokens.",
-            "A token lets the command line and other programs act on your behalf. To" + " create a token, enter your password at the prompt or on standard" + " input, or use --browser to approve the request in your browser."
+            "A token lets the command line and other programs act on your behalf. To"
+                    + " create a token, enter your password at the prompt or on standard"
+                    + " input, or use --browser to approve the request in your browser."
         },
         footer = {"", "Example:", "  carrel token --user ada --expires 30d --save"})
 final class TokenCommand implements Callable<Integer> {
@@ -36,14 +38,18 @@ final class TokenCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Option(names = "--user", paramLabel = "USER", description = "Your Carrel user name (default: your login name on this computer).")
+    @Option(
+            names = "--user",
+            paramLabel = "USER",
+            description = "Your Carrel user name (default: your login name on this computer).")
     Optional<String> user = Optional.empty();
 
     @Option(
             names = "--scope",
             paramLabel = "SCOPE",
             split = ",",
-            description = "Scope of the token: use, publish, admin, metrics," + " nodes or pool (default: use). Can be repeated.")
+            description = "Scope of the token: use, publish, admin, metrics,"
+                    + " nodes or pool (default: use). Can be repeated.")
     List<String> scopes = List.of();
 
     @Option(
@@ -54,10 +60,13 @@ final class TokenCommand implements Callable<Integer> {
 
     @Option(
             names = "--browser",
-            description = "Print a URL where you can approve the token" + " request. Use this if you have no Carrel password.")
+            description = "Print a URL where you can approve the token"
+                    + " request. Use this if you have no Carrel password.")
     boolean browser;
 
-    @Option(names = "--save", description = "Save the token to ~/.config/carrel/token, where other carrel commands find it.")
+    @Option(
+            names = "--save",
+            description = "Save the token to ~/.config/carrel/token, where other carrel commands find it.")
     boolean save;
 
     @Option(names = "--list", description = "List your tokens. The secret values are not shown.")
@@ -89,7 +98,8 @@ final class TokenCommand implements Callable<Integer> {
 
     private TokenAnswer byPassword(ServerAddress address, TokenRequest wanted) throws IOException, Failure {
         String name = user.or(() -> environment.variable("USER"))
-                .orElseThrow(() -> new Failure(Exit.USAGE, "Could not determine your user name. Specify it with --user."));
+                .orElseThrow(
+                        () -> new Failure(Exit.USAGE, "Could not determine your user name. Specify it with --user."));
         String password = environment
                 .askSecret()
                 .apply("Password for " + name + ": ")
@@ -102,8 +112,8 @@ final class TokenCommand implements Callable<Integer> {
             if (refused.status() == 401)
                 throw new Failure(
                         Exit.NOT_SIGNED_IN,
-                        ErrorSentences.said(refused)
-                                + "\nIf you sign in through an identity provider and have" + " no Carrel password, run: carrel token --browser");
+                        ErrorSentences.said(refused) + "\nIf you sign in through an identity provider and have"
+                                + " no Carrel password, run: carrel token --browser");
             throw refused;
         }
     }
@@ -141,7 +151,8 @@ final class TokenCommand implements Callable<Integer> {
     }
 
     private int revoke(String id) throws IOException, Failure {
-        if (!id.matches("[a-zA-Z0-9_-]{1,64}")) throw new Failure(Exit.USAGE, "Invalid token ID. To list your tokens, run: carrel token --list");
+        if (!id.matches("[a-zA-Z0-9_-]{1,64}"))
+            throw new Failure(Exit.USAGE, "Invalid token ID. To list your tokens, run: carrel token --list");
         server.client(environment).delete(ApiWords.TOKENS + "/" + id);
         if (!server.json) environment.out().println("Revoked the token.");
         return Exit.OK.code();
@@ -150,8 +161,8 @@ final class TokenCommand implements Callable<Integer> {
     /// @param text a whole number and one of `s m h d`
     static Long seconds(String text) {
         if (!text.matches("[0-9]{1,9}[smhd]"))
-            throw new IllegalArgumentException(
-                    "\"" + Formatting.clean(text) + "\" is not a valid duration. Use a value such as 90s, 15m, 12h or 30d.");
+            throw new IllegalArgumentException("\"" + Formatting.clean(text)
+                    + "\" is not a valid duration. Use a value such as 90s, 15m, 12h or 30d.");
         long count = Long.parseLong(text.substring(0, text.length() - 1));
         Duration length = switch (text.charAt(text.length() - 1)) {
             case 's' -> Duration.ofSeconds(count);

@@ -23,7 +23,9 @@ import picocli.CommandLine.Parameters;
         name = "tunnel",
         description = {
             "Forward a local port to an Rserve app on Carrel.",
-            "The tunnel uses Carrel's normal HTTPS port and works through HTTP" + " proxies. Clients connect to the local port as if Rserve were" + " running on this computer. Press Ctrl-C to close the tunnel."
+            "The tunnel uses Carrel's normal HTTPS port and works through HTTP"
+                    + " proxies. Clients connect to the local port as if Rserve were"
+                    + " running on this computer. Press Ctrl-C to close the tunnel."
         },
         footer = {
             "",
@@ -41,7 +43,8 @@ final class TunnelCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "APP",
-            description = "Name of the Rserve app. If only one Rserve app is" + " available to you, you can use the name \"rserve\".")
+            description = "Name of the Rserve app. If only one Rserve app is"
+                    + " available to you, you can use the name \"rserve\".")
     String app = "";
 
     @Option(
@@ -59,21 +62,22 @@ final class TunnelCommand implements Callable<Integer> {
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "Read the token from this file for each connection (default: the first" + " available of CARREL_TOKEN_FILE, CARREL_TOKEN and ~/.config/carrel/token).")
+            description = "Read the token from this file for each connection (default: the first"
+                    + " available of CARREL_TOKEN_FILE, CARREL_TOKEN and ~/.config/carrel/token).")
     Optional<Path> tokenFile = Optional.empty();
 
     @Option(
             names = "--ca",
             paramLabel = "FILE",
-            description =
-                    "PEM file of CA certificates to trust, or Carrel's own certificate if it is" + " self-signed (default: CARREL_CA if set, otherwise ~/.config/carrel/ca.pem).")
+            description = "PEM file of CA certificates to trust, or Carrel's own certificate if it is"
+                    + " self-signed (default: CARREL_CA if set, otherwise ~/.config/carrel/ca.pem).")
     Optional<Path> authorities = Optional.empty();
 
     @Option(
             names = "--proxy",
             paramLabel = "URL",
-            description =
-                    "HTTP proxy, as http://[user:password@]host:port, or \"none\" to" + " connect directly (default: taken from https_proxy and no_proxy).")
+            description = "HTTP proxy, as http://[user:password@]host:port, or \"none\" to"
+                    + " connect directly (default: taken from https_proxy and no_proxy).")
     Optional<String> proxy = Optional.empty();
 
     TunnelCommand(CommandEnvironment environment) {
@@ -93,10 +97,13 @@ final class TunnelCommand implements Callable<Integer> {
             if (!tunnel.address().getAddress().isLoopbackAddress())
                 environment
                         .err()
-                        .println("warning: anyone who can connect to " + shown(tunnel.address()) + " can run R code as you");
+                        .println("warning: anyone who can connect to " + shown(tunnel.address())
+                                + " can run R code as you");
             environment
                     .out()
-                    .println("Forwarding " + shown(tunnel.address()) + " to " + far.gateway().text() + far.path() + far.proxy().map(it -> " through the proxy " + it).orElse("") + ". Press Ctrl-C to stop.");
+                    .println("Forwarding " + shown(tunnel.address()) + " to "
+                            + far.gateway().text() + far.path()
+                            + far.proxy().map(it -> " through the proxy " + it).orElse("") + ". Press Ctrl-C to stop.");
             tunnel.run();
         }
         return Exit.OK.code();
@@ -152,7 +159,9 @@ final class TunnelCommand implements Callable<Integer> {
         String port = text.substring(colon + 1);
         if (!port.matches("[0-9]{1,5}") || Integer.parseInt(port) > 65_535 || host.isEmpty())
             throw new Failure(
-                    Exit.USAGE, "\"" + Formatting.clean(text) + "\" is not a valid address for --listen. Use ADDRESS:PORT, such as 127.0.0.1:6311.");
+                    Exit.USAGE,
+                    "\"" + Formatting.clean(text)
+                            + "\" is not a valid address for --listen. Use ADDRESS:PORT, such as 127.0.0.1:6311.");
         return new InetSocketAddress(InetAddress.getByName(host), Integer.parseInt(port));
     }
 

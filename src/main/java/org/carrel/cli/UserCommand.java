@@ -27,7 +27,11 @@ import picocli.CommandLine.Spec;
 /// `carrel user list | add | import | invite | groups | password | sign-out | disable | enable | remove`
 @Command(
         name = "user",
-        description = {"Manage users.", "These commands change the user registry, which is shared by all" + " nodes of the cluster. They do not edit the users file."},
+        description = {
+            "Manage users.",
+            "These commands change the user registry, which is shared by all"
+                    + " nodes of the cluster. They do not edit the users file."
+        },
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
@@ -70,7 +74,8 @@ final class UserCommand implements Runnable {
         if (!user.matches("[a-z_][a-z0-9_.@-]{0,63}"))
             throw new Failure(
                     Exit.USAGE,
-                    "\"" + Formatting.clean(user) + "\" is not a valid user name. Use 1 to 64 characters" + " (a-z 0-9 _ . @ -), starting with a letter.");
+                    "\"" + Formatting.clean(user) + "\" is not a valid user name. Use 1 to 64 characters"
+                            + " (a-z 0-9 _ . @ -), starting with a letter.");
         return ApiWords.USERS + "/" + user;
     }
 
@@ -79,7 +84,11 @@ final class UserCommand implements Runnable {
         String password =
                 environment.askSecret().apply("New password for " + of + ": ").orElse("");
         boolean isSame = !environment.terminal()
-                || environment.askSecret().apply("Confirm new password: ").orElse("").equals(password);
+                || environment
+                        .askSecret()
+                        .apply("Confirm new password: ")
+                        .orElse("")
+                        .equals(password);
         if (!isSame) throw new Failure(Exit.USAGE, "The passwords do not match. Nothing was changed.");
         return password;
     }
@@ -142,7 +151,9 @@ final class UserCommand implements Runnable {
                 environment.out().println(made.link());
                 environment
                         .err()
-                        .println(what + ". Send this link to " + made.user().user() + " to set a password. The link expires at " + made.expires() + ". Anyone who has the link can sign in as this user.");
+                        .println(what + ". Send this link to " + made.user().user()
+                                + " to set a password. The link expires at " + made.expires()
+                                + ". Anyone who has the link can sign in as this user.");
             }
         }
 
@@ -153,10 +164,7 @@ final class UserCommand implements Runnable {
 
     /// A change of one user.
     abstract static class ChangeOfOne extends Change {
-        @Parameters(
-                index = "0",
-                paramLabel = "USER",
-                description = "User name, as shown by `carrel user list`.")
+        @Parameters(index = "0", paramLabel = "USER", description = "User name, as shown by `carrel user list`.")
         String user = "";
 
         ChangeOfOne(CommandEnvironment environment) {
@@ -169,10 +177,17 @@ final class UserCommand implements Runnable {
             description = "Add a user and print a link for setting their password.",
             footer = {"", "Example:", "  carrel user add ada --group stats", "  carrel user add ada --password"})
     static final class Add extends ChangeOfOne {
-        @Option(names = "--group", paramLabel = "GROUP", split = ",", description = "Add the user to this group. Can be repeated.")
+        @Option(
+                names = "--group",
+                paramLabel = "GROUP",
+                split = ",",
+                description = "Add the user to this group. Can be repeated.")
         List<String> groups = List.of();
 
-        @Option(names = "--password", description = "Set the password now instead of printing a link. The" + " password is read from the prompt or from standard input.")
+        @Option(
+                names = "--password",
+                description = "Set the password now instead of printing a link. The"
+                        + " password is read from the prompt or from standard input.")
         boolean password;
 
         Add(CommandEnvironment environment) {
@@ -194,7 +209,8 @@ final class UserCommand implements Runnable {
             name = "invite",
             description = {
                 "Create a password reset link for a user, or a sign-up link for a class.",
-                "With --group, anyone who has the link can create an" + " account in that group until the group is full.",
+                "With --group, anyone who has the link can create an"
+                        + " account in that group until the group is full.",
                 "With --group and --end, revoke all existing sign-up links for that group."
             },
             footer = {
@@ -205,10 +221,17 @@ final class UserCommand implements Runnable {
                 "  carrel user invite --group stats --end"
             })
     static final class Invite extends Change {
-        @Parameters(index = "0", arity = "0..1", paramLabel = "USER", description = "User who needs to set a new password.")
+        @Parameters(
+                index = "0",
+                arity = "0..1",
+                paramLabel = "USER",
+                description = "User who needs to set a new password.")
         String user = "";
 
-        @Option(names = "--group", paramLabel = "GROUP", description = "Create a sign-up link that adds new users to this group.")
+        @Option(
+                names = "--group",
+                paramLabel = "GROUP",
+                description = "Create a sign-up link that adds new users to this group.")
         String group = "";
 
         @Option(
@@ -242,7 +265,9 @@ final class UserCommand implements Runnable {
                         "The old password stays valid until the link is used");
                 return Exit.OK.code();
             }
-            if (places < 1) throw new Failure(Exit.USAGE, "Specify the maximum size of the group with --places, such as --places 30.");
+            if (places < 1)
+                throw new Failure(
+                        Exit.USAGE, "Specify the maximum size of the group with --places, such as --places 30.");
             OpenInvitationRequest wanted = new OpenInvitationRequest(
                     group, places, expires.map(TokenCommand::seconds).orElse(null));
             OpenInvitation made = ask(client -> client.post(ApiWords.OPEN_INVITATIONS, wanted, OpenInvitation.class));
@@ -250,7 +275,9 @@ final class UserCommand implements Runnable {
             if (!server.options.json)
                 environment
                         .err()
-                        .println("Anyone who has this link can create an account in the group " + group + ". The link expires at " + made.expires() + ", or when the group has " + places + " members.");
+                        .println("Anyone who has this link can create an account in the group " + group
+                                + ". The link expires at " + made.expires() + ", or when the group has " + places
+                                + " members.");
             return Exit.OK.code();
         }
 
@@ -278,7 +305,11 @@ final class UserCommand implements Runnable {
                 description = "Add the user to this group. Can be repeated.")
         List<String> add = List.of();
 
-        @Option(names = "--remove", paramLabel = "GROUP", split = ",", description = "Remove the user from this group. Can be repeated.")
+        @Option(
+                names = "--remove",
+                paramLabel = "GROUP",
+                split = ",",
+                description = "Remove the user from this group. Can be repeated.")
         List<String> remove = List.of();
 
         Groups(CommandEnvironment environment) {
@@ -311,7 +342,11 @@ final class UserCommand implements Runnable {
             description = "Change your own password, or another user's password (administrators only).",
             footer = {"", "Example:", "  carrel user password", "  carrel user password ada"})
     static final class Password extends Change {
-        @Parameters(index = "0", arity = "0..1", paramLabel = "USER", description = "User whose password to change (default: yourself).")
+        @Parameters(
+                index = "0",
+                arity = "0..1",
+                paramLabel = "USER",
+                description = "User whose password to change (default: yourself).")
         String user = "";
 
         Password(CommandEnvironment environment) {
@@ -325,7 +360,9 @@ final class UserCommand implements Runnable {
                     client.post(ApiWords.OWN_PASSWORD, new PasswordRequest(newPassword(environment, "your account")));
                     return user;
                 });
-                say(Map.of(), "Changed your password. Browsers that signed in with the old password are now signed out.");
+                say(
+                        Map.of(),
+                        "Changed your password. Browsers that signed in with the old password are now signed out.");
                 return Exit.OK.code();
             }
             String path = path(user) + "/password";
@@ -388,7 +425,9 @@ final class UserCommand implements Runnable {
         @Override
         public Integer call() throws IOException, Failure {
             String path = path(user) + "/enable";
-            say(ask(client -> client.post(path, Map.of(), UserInfo.class)), user + " is now enabled and can sign in again.");
+            say(
+                    ask(client -> client.post(path, Map.of(), UserInfo.class)),
+                    user + " is now enabled and can sign in again.");
             return Exit.OK.code();
         }
     }
@@ -396,15 +435,13 @@ final class UserCommand implements Runnable {
     @Command(
             name = "remove",
             description = {
-                "Remove users.", "Their files are kept. If you later add a user with" + " the same name, that user gets the files.",
+                "Remove users.",
+                "Their files are kept. If you later add a user with the same name, that user gets the files.",
                 "In scripts, --yes is required."
             },
             footer = {"", "Example:", "  carrel user remove ada"})
     static final class Remove extends Change {
-        @Parameters(
-                arity = "1..*",
-                paramLabel = "USER",
-                description = "User names, as shown by `carrel user list`.")
+        @Parameters(arity = "1..*", paramLabel = "USER", description = "User names, as shown by `carrel user list`.")
         List<String> users = List.of();
 
         @Option(names = "--yes", description = "Skip the confirmation prompt.")

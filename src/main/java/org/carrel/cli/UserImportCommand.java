@@ -25,7 +25,8 @@ import picocli.CommandLine.Parameters;
         name = "import",
         description = {
             "Import users from a class list or a users file.",
-            "A class list is a CSV file exported from a spreadsheet or learning platform. This" + " command shows a preview and asks for confirmation. In scripts, --yes is required."
+            "A class list is a CSV file exported from a spreadsheet or learning platform. This"
+                    + " command shows a preview and asks for confirmation. In scripts, --yes is required."
         },
         footer = {
             "",
@@ -53,7 +54,9 @@ final class UserImportCommand implements Callable<Integer> {
             description = "Add all imported users to this group, in addition to the groups in the file.")
     List<String> groups = List.of();
 
-    @Option(names = "--mail", description = "Email each user their invitation link, using the address in the class list.")
+    @Option(
+            names = "--mail",
+            description = "Email each user their invitation link, using the address in the class list.")
     boolean mail;
 
     @Option(names = "--csv", description = "Print the invitation links as CSV.")
@@ -100,7 +103,8 @@ final class UserImportCommand implements Callable<Integer> {
         if (plan.guessed() != null)
             environment
                     .err()
-                    .println("The file's encoding was guessed to be " + Formatting.clean(plan.guessed()) + ". If names look wrong, save the file as \"CSV UTF-8\".");
+                    .println("The file's encoding was guessed to be " + Formatting.clean(plan.guessed())
+                            + ". If names look wrong, save the file as \"CSV UTF-8\".");
         List<List<String>> rows = new ArrayList<>();
         for (RosterLine line : plan.items())
             if (!line.what().equals("same") && (line.what().equals("skipped") || rows.size() < SHOWN_MOST))
@@ -115,7 +119,8 @@ final class UserImportCommand implements Callable<Integer> {
                     .forEach(environment.err()::println);
         environment
                 .err()
-                .println("New users: " + count(plan, "new") + ", added to groups: " + count(plan, "changed") + ", unchanged: " + count(plan, "same") + ", skipped: " + count(plan, "skipped") + ".");
+                .println("New users: " + count(plan, "new") + ", added to groups: " + count(plan, "changed")
+                        + ", unchanged: " + count(plan, "same") + ", skipped: " + count(plan, "skipped") + ".");
     }
 
     private void links(RosterInfo done) {
@@ -138,7 +143,10 @@ final class UserImportCommand implements Callable<Integer> {
         }
         long unsent = links.stream().filter(it -> !it.mailed()).count();
         if (mail && unsent > 0)
-            environment.err().println("Links that could not be emailed: " + unsent + ". Send these links to the users yourself.");
+            environment
+                    .err()
+                    .println(
+                            "Links that could not be emailed: " + unsent + ". Send these links to the users yourself.");
         if (!links.isEmpty())
             environment
                     .err()
@@ -154,7 +162,8 @@ final class UserImportCommand implements Callable<Integer> {
             byte[] list = in.readNBytes(BYTES_MOST + 1);
             if (list.length > BYTES_MOST)
                 throw new Failure(
-                        Exit.USAGE, "The file is larger than 1 MiB. Remove the columns that are not needed and try again.");
+                        Exit.USAGE,
+                        "The file is larger than 1 MiB. Remove the columns that are not needed and try again.");
             return list;
         }
     }

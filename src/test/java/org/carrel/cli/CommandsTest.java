@@ -121,7 +121,7 @@ class CommandsTest {
         server.house.agent.sees(silent());
         server.house.agent.impossible = "n1 is not the machine that was chosen";
         assertThat(run("start", "faithful", "--on", "n9")).isEqualTo(4);
-        assertThat(errors()).contains("no such node; there are n1, n7");
+        assertThat(errors()).contains("node not found; known nodes: n1, n7");
         assertThat(run("start", "faithful", "--on", "n7"))
                 .as("it is known, if silent")
                 .isEqualTo(5);
@@ -129,7 +129,7 @@ class CommandsTest {
         for (String[] words : new String[][] {
             {"quota", "zzz"}, {"quota", "grant", "zzz", "+2"}, {"home", "zzz"}, {"home", "move", "zzz", "n1"}
         }) assertThat(run(words)).as(String.join(" ", words)).isEqualTo(4);
-        assertThat(errors()).contains("no such user: nobody signs in as zzz");
+        assertThat(errors()).contains("user not found: zzz");
     }
 
     @Test
@@ -140,7 +140,7 @@ class CommandsTest {
         run("launch", "2", "nothing");
         run("quota", "end", "ada", "0");
         assertThat(errors())
-                .contains("\"carrel apps\" lists", "\"carrel pools\"", "\"carrel launch\"", "\"carrel quota ada\"")
+                .contains("see \"carrel apps\" for", "\"carrel pools\"", "\"carrel launch\"", "\"carrel quota ada\"")
                 .doesNotContain("/api/");
     }
 
@@ -191,7 +191,7 @@ class CommandsTest {
                 .isZero();
         assertThat(server.house.agent.asked.getLast().selection()).hasToString("size=large");
         assertThat(run("start", "desk", "--choose", "size=huge")).isEqualTo(2);
-        assertThat(errors()).contains("it can be small, large");
+        assertThat(errors()).contains("valid options: small, large");
         assertThat(run("apps", "../nodes")).isEqualTo(2);
     }
 
@@ -321,7 +321,7 @@ class CommandsTest {
         assertThat(output().lines().map(line -> line.split("  +")))
                 .contains(new String[] {"rstudio", "up", "2", "1", "2", "4", "12.34 of 50.00"});
         assertThat(run("pools", "rstudio")).isZero();
-        assertThat(output()).contains("2 warm because at least 2 always are (2 ready).");
+        assertThat(output()).contains("2 kept warm because at least 2 always are (2 ready).");
         assertThat(output().lines().filter(line -> line.contains("ada")).findFirst())
                 .hasValueSatisfying(
                         line -> assertThat(line).contains("assigned", "i-0001", "t3.large", "used just now"));
@@ -345,7 +345,7 @@ class CommandsTest {
         assertThat(run("pool", "resize", "rstudio", "--max", "6")).isZero();
         assertThat(output()).contains("rstudio now keeps 3 free and has a maximum of 6 machines.");
         assertThat(run("pool", "resize", "rstudio", "--min-free", "9")).isEqualTo(2);
-        assertThat(errors()).contains("min-free must be 0 to 6, not 9");
+        assertThat(errors()).contains("min-free must be between 0 and 6, not 9");
         assertThat(run("pool", "resize", "rstudio")).isEqualTo(2);
         assertThat(run("pool", "drain", "rstudio")).isZero();
         assertThat(output()).contains("Pool rstudio is draining and no longer assigns machines");
@@ -405,7 +405,7 @@ class CommandsTest {
                 .anyMatch(line -> line.startsWith("notebook," + day) && line.contains(",3600.000,"));
         assertThat(run("ledger", "--csv", "--json")).isEqualTo(2);
         assertThat(run("ledger", "--from", "soon")).isEqualTo(2);
-        assertThat(errors()).contains("from: must be a day such as 2026-12-01");
+        assertThat(errors()).contains("from: must be a date such as 2026-12-01");
     }
 
     @Test
@@ -637,7 +637,9 @@ class CommandsTest {
         CompletableFuture<Integer> starting =
                 CompletableFuture.supplyAsync(() -> run("start", "faithful", "--queue", "--no-wait"));
         Await.until("it is said", () -> errors().contains("your files are on n7"));
-        assertThat(errors()).contains("A replica of your home directory is on n8").contains("carrel home restore ada");
+        assertThat(errors())
+                .contains("A replica of your home directory is on n8")
+                .contains("carrel home restore ada");
         server.house.agent.waiting = null;
         assertThat(starting.get()).isZero();
     }
@@ -762,7 +764,7 @@ class CommandsTest {
         assertThat(output()).contains("silent").contains("n2").doesNotContain("ready");
         assertThat(errors()).contains("carrel start faithful --elsewhere");
         assertThat(run("stop", "faithful")).isEqualTo(5);
-        assertThat(errors()).contains("it can't be stopped now: it is on n2, which hasn't answered since");
+        assertThat(errors()).contains("cannot be stopped because it runs on n2, which has not responded since");
         err.reset();
         assertThat(run("start", "faithful", "--no-wait")).isEqualTo(5);
         assertThat(errors()).contains("carrel start faithful --elsewhere");
@@ -948,7 +950,7 @@ class CommandsTest {
         assertThat(run("start", "faithful", "--name", "second", "--no-wait")).isEqualTo(5);
         assertThat(errors())
                 .contains(
-                        "you may have 1 session at once, and have 1; end one of them",
+                        "you can run 1 session at a time and already have 1; stop a session",
                         "  " + old + "  faithful, started ",
                         "carrel start faithful --instead ID");
         assertThat(run("start", "faithful", "--name", "second", "--no-wait", "--instead", old.value()))
@@ -1007,9 +1009,41 @@ class CommandsTest {
 
     private static OtherNode reporting(String name, String version) {
         NodeName node = new NodeName(name);
-        NodeFacts facts = new NodeFacts(node, version, FakeAgent.NOW, new Capacity(Resources.NONE, 4, 1), Resources.NONE, 0, 0, 0, false, 0, 0, 0, 0, "", Metadata.NONE, List.of());
-        OtherNode.Hint hint = new OtherNode.Hint(facts, new Candidate("10.0.0.2", 7443), Map.of(), Set.of(), List.of(), 0, Map.of(), Set.of("agent"), "", FakeAgent.NOW);
-        return new OtherNode(new NodeId(name.substring(1).repeat(16)), node, "10.0.0.2:7444", OtherNode.State.UP, Optional.empty(), Optional.of(hint));
+        NodeFacts facts = new NodeFacts(
+                node,
+                version,
+                FakeAgent.NOW,
+                new Capacity(Resources.NONE, 4, 1),
+                Resources.NONE,
+                0,
+                0,
+                0,
+                false,
+                0,
+                0,
+                0,
+                0,
+                "",
+                Metadata.NONE,
+                List.of());
+        OtherNode.Hint hint = new OtherNode.Hint(
+                facts,
+                new Candidate("10.0.0.2", 7443),
+                Map.of(),
+                Set.of(),
+                List.of(),
+                0,
+                Map.of(),
+                Set.of("agent"),
+                "",
+                FakeAgent.NOW);
+        return new OtherNode(
+                new NodeId(name.substring(1).repeat(16)),
+                node,
+                "10.0.0.2:7444",
+                OtherNode.State.UP,
+                Optional.empty(),
+                Optional.of(hint));
     }
 
     private static OtherNode silent() {

@@ -126,6 +126,7 @@ class EncryptedServerTest {
     void who_writes_http_is_told_the_encrypted_address() {
         String here = "http://localhost:" + plain.getAddress().getPort();
         assertThat(apps(Map.of("CARREL_URL", here))).isEqualTo(2);
-        assertThat(errors()).contains(here + ": what answers there leads on to " + url() + ". Specify the new address");
+        assertThat(errors())
+                .contains(here + ": the server redirected the request to " + url() + ". Specify the new address");
     }
 }

@@ -108,7 +108,7 @@ class UserCommandTest {
         Path list = home.resolve("class.csv");
         Files.write(list, "Name;E-Mail\n=Müller;ben@uni.example\n;x\n".getBytes("windows-1252"));
         assertThat(run("import", list.toString())).isEqualTo(1);
-        assertThat(err.toString()).contains("Windows-1252", "New: 1", "skipped: 1", "--yes");
+        assertThat(err.toString()).contains("Windows-1252", "New users: 1", "skipped: 1", "--yes");
         assertThat(known("ben")).isEmpty();
         assertThat(run("import", list.toString(), "--yes", "--csv", "--group", "stats"))
                 .as(err.toString())

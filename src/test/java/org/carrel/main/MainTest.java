@@ -44,7 +44,8 @@ class MainTest {
     @ParameterizedTest
     @ValueSource(strings = {"--help", "import --help", "pool --help", "published --help", "user --help"})
     void lists_of_commands_hold_whole_sentences_in_the_imperative(String words) {
-        String[] sentences = COMMAND.splitAsStream(lists(said(words.split(" ")))).skip(1).toArray(String[]::new);
+        String[] sentences =
+                COMMAND.splitAsStream(lists(said(words.split(" ")))).skip(1).toArray(String[]::new);
         assertThat(sentences)
                 .hasSizeGreaterThan(1)
                 .allMatch(sentence -> sentence.strip().endsWith("."))
@@ -93,7 +94,7 @@ class MainTest {
             System.setErr(console);
         }
         assertThat(said.toString(StandardCharsets.UTF_8))
-                .contains("--listen: error: ", "mend what was said beside the settings file")
+                .contains("--listen: error: ", "fix the command-line option or environment variable")
                 .doesNotContain("carrel.yaml");
     }
 }

@@ -51,7 +51,8 @@ final class AppFiles {
         files.walk(files.root, "", Exclusions.USUAL);
         for (String path : listed)
             if (!files.has(path))
-                throw new UnpublishableException(Manifest.FILE + " lists the file \"" + path + "\", which was not found in " + directory + ". Regenerate or remove the manifest.");
+                throw new UnpublishableException(Manifest.FILE + " lists the file \"" + path
+                        + "\", which was not found in " + directory + ". Regenerate or remove the manifest.");
         return files;
     }
 
@@ -89,8 +90,8 @@ final class AppFiles {
     private void walk(Path directory, String prefix, Exclusions above) throws IOException, UnpublishableException {
         Path real = directory.toRealPath();
         if (!entered.add(real))
-            throw new UnpublishableException(
-                    prefix + " is a symbolic link to one of its own parent" + " directories. Remove the link, or add it to .rscignore.");
+            throw new UnpublishableException(prefix + " is a symbolic link to one of its own parent"
+                    + " directories. Remove the link, or add it to .rscignore.");
         Exclusions exclusions = above.within(directory, prefix);
         for (Path file : children(directory)) {
             String path = prefix + file.getFileName();
@@ -113,9 +114,12 @@ final class AppFiles {
 
     private void requireFollowable(Path link, String path) throws IOException, UnpublishableException {
         if (!Files.exists(link))
-            throw new UnpublishableException(path + " is a symbolic link to " + Files.readSymbolicLink(link) + ", which does not exist. Remove the link, or add it to .rscignore.");
+            throw new UnpublishableException(path + " is a symbolic link to " + Files.readSymbolicLink(link)
+                    + ", which does not exist. Remove the link, or add it to .rscignore.");
         if (!leavesByLinks && !link.toRealPath().startsWith(root))
-            throw new UnpublishableException(path + " is a symbolic link to " + link.toRealPath() + ", which is outside the app's directory. Use --follow-links" + " to upload the target, or add the link to .rscignore.");
+            throw new UnpublishableException(path + " is a symbolic link to " + link.toRealPath()
+                    + ", which is outside the app's directory. Use --follow-links"
+                    + " to upload the target, or add the link to .rscignore.");
     }
 
     private Optional<String> unlisted(String path) {

@@ -58,14 +58,14 @@ public final class Bundle {
     public static Bundle of(Path directory, Hints hints) throws IOException, UnpublishableException {
         if (!Files.exists(directory)) throw new UnpublishableException("Directory not found: " + directory);
         if (!Files.isDirectory(directory))
-            throw new UnpublishableException(
-                    directory + " is a file, not a directory. Specify the app's" + " directory, and select the main file with --entrypoint.");
+            throw new UnpublishableException(directory + " is a file, not a directory. Specify the app's"
+                    + " directory, and select the main file with --entrypoint.");
         Path written = directory.resolve(Manifest.FILE);
         if (Files.exists(written)) {
             Manifest manifest = Manifest.read(written);
             if (hints.kind().isPresent() || hints.entrypoint().isPresent())
-                throw new UnpublishableException(
-                        written + " already defines the app's kind and main file. Omit" + " --kind and --entrypoint, or remove the manifest.");
+                throw new UnpublishableException(written + " already defines the app's kind and main file. Omit"
+                        + " --kind and --entrypoint, or remove the manifest.");
             return new Bundle(AppFiles.of(directory, manifest.listed(), hints.followsLinks()), manifest);
         }
         Optional<BundleKind> kind = hints.kind().flatMap(BundleKind::named);
@@ -117,7 +117,8 @@ public final class Bundle {
                 packed.accept(piece.length);
                 left -= piece.length;
             }
-            if (left > 0 || in.read() >= 0) throw new IOException(file + " changed during the upload. Publish the app again.");
+            if (left > 0 || in.read() >= 0)
+                throw new IOException(file + " changed during the upload. Publish the app again.");
         }
         tar.closeArchiveEntry();
     }

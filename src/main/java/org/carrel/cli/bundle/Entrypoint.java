@@ -51,7 +51,8 @@ record Entrypoint(BundleKind mode, String file, Optional<String> object) {
         return Stream.of(path, path.replace('.', '/') + ".py")
                 .filter(files::has)
                 .findFirst()
-                .orElseThrow(() -> new UnpublishableException("--entrypoint " + named + " is not one of the files to upload. Specify a path relative to the app's directory."));
+                .orElseThrow(() -> new UnpublishableException("--entrypoint " + named
+                        + " is not one of the files to upload. Specify a path relative to the app's directory."));
     }
 
     private static String found(AppFiles files, Optional<BundleKind> kind) throws IOException, UnpublishableException {
@@ -67,8 +68,9 @@ record Entrypoint(BundleKind mode, String file, Optional<String> object) {
             if (!fitting.isEmpty()) return oneOf(fitting);
             if (kind.isPresent() && !all.isEmpty()) return oneOf(all);
         }
-        throw new UnpublishableException(
-                "No " + kind.map(it -> it.word() + " ").orElse("") + "app found in " + files.file("") + ". The top-level directory must contain an app.R, server.R, plumber.R, .Rmd, .qmd," + " .ipynb, .html or .py file. To use another main file, specify --entrypoint and --kind.");
+        throw new UnpublishableException("No " + kind.map(it -> it.word() + " ").orElse("") + "app found in "
+                + files.file("") + ". The top-level directory must contain an app.R, server.R, plumber.R, .Rmd, .qmd,"
+                + " .ipynb, .html or .py file. To use another main file, specify --entrypoint and --kind.");
     }
 
     private static boolean isShinyWithNotes(AppFiles files, List<String> documents) throws IOException {
@@ -80,7 +82,8 @@ record Entrypoint(BundleKind mode, String file, Optional<String> object) {
         if (files.size() == 1) return files.getFirst();
         for (String usual : USUAL_NAMES)
             for (String file : files) if (file.matches("(?i)" + usual + "\\.\\w+")) return file;
-        throw new UnpublishableException("The app's main file could be " + files.get(0) + " or " + files.get(1) + ". Choose one with --entrypoint.");
+        throw new UnpublishableException("The app's main file could be " + files.get(0) + " or " + files.get(1)
+                + ". Choose one with --entrypoint.");
     }
 
     private static String namesOf(BundleKind mode) {

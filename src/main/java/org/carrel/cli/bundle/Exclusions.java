@@ -23,7 +23,9 @@ final class Exclusions {
     /// of names, at any depth
     private static final List<Rule> BY_NAME = List.of(
             rule("\\.git|\\.gitignore|\\.svn|\\.hg", "version control"),
-            rule("\\.Renviron|\\.env|\\.env\\..+|\\.envrc|\\.httr-oauth|\\.netrc", "may contain secrets; use --env instead"),
+            rule(
+                    "\\.Renviron|\\.env|\\.env\\..+|\\.envrc|\\.httr-oauth|\\.netrc",
+                    "may contain secrets; use --env instead"),
             rule("rsconnect|rsconnect-python|\\.posit|\\.rscignore", "publishing client data"),
             rule("renv|packrat", INSTALLED),
             rule("\\.Rhistory|\\.RData|\\.Ruserdata", "R session data"),

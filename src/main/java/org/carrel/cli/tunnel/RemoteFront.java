@@ -101,7 +101,9 @@ public record RemoteFront(
         Answered answered = Answered.read(socket.getInputStream());
         if (answered.status / 100 != 2)
             throw new TunnelRefusedException(
-                    502, "the proxy " + through + " refused to connect to " + target + " with HTTP status " + answered.status);
+                    502,
+                    "the proxy " + through + " refused to connect to " + target + " with HTTP status "
+                            + answered.status);
     }
 
     private Answered ask(Socket socket, String more) throws IOException {

@@ -28,7 +28,8 @@ public record WebProxy(String host, int port, Optional<String> authorization) {
         } catch (URISyntaxException malformed) {
             // said below, without what may be a password
         }
-        throw new IllegalArgumentException("The proxy address must have the form http://host:port. HTTPS proxies are not supported.");
+        throw new IllegalArgumentException(
+                "The proxy address must have the form http://host:port. HTTPS proxies are not supported.");
     }
 
     /// As other programs find theirs: `https_proxy` or `http_proxy`, by what is asked for, else `all_proxy`; none for

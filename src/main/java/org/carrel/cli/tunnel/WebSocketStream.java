@@ -59,7 +59,8 @@ public final class WebSocketStream implements Closeable {
     private boolean nextFrame() throws IOException {
         int first = one();
         int second = one();
-        if ((second & 0x80) != 0) throw new IOException("the server sent a masked WebSocket frame, which is not allowed");
+        if ((second & 0x80) != 0)
+            throw new IOException("the server sent a masked WebSocket frame, which is not allowed");
         long length = second & 0x7f;
         if (length > CONTROL_MOST) {
             int bytes = length == 126 ? 2 : 8;
