@@ -92,6 +92,8 @@ public final class Logging {
                     case JSON -> new JsonLines();
                 });
         root.setLevel(level);
+        context.resetTurboFilterList();
+        context.addTurboFilter(new StartupDelays(System::nanoTime));
         // It warns, with a stack trace, of each broken packet: anybody on the network would write our log.
         // What we make of announcements is in our own lines and metrics.
         context.getLogger("javax.jmdns").setLevel(level.isGreaterOrEqual(Level.INFO) ? Level.OFF : level);

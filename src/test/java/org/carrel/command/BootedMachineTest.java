@@ -116,7 +116,7 @@ class BootedMachineTest {
             String others = processes(machine, sessions);
             machine.run("ask /s/" + hungry + "/memory");
             assertThat(awaitState(machine, hungry, "ended").path("reason").asText())
-                    .contains("it took more memory than it may");
+                    .contains("it exceeded its memory limit");
 
             String group = groupOf(forking);
             assertThat(machine.run("cat " + group + "/pids.max")).isEqualTo("2048");

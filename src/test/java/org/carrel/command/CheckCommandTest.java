@@ -85,7 +85,8 @@ class CheckCommandTest {
                         sessions: {accounts: {ada: daemon}}
                         """, "--user", "Ada"))
                 .contains("users file", "groups: stats\n", "apps: for-stats\n")
-                .contains("Linux account on this node: none: the account daemon", "is no person's");
+                .contains(
+                        "Linux account on this node: none: the account daemon", "outside the range for regular users");
     }
 
     private UserRegister register() throws Exception {
@@ -127,7 +128,9 @@ class CheckCommandTest {
     @Test
     void pam_needs_a_service_of_this_name() throws Exception {
         assertThat(check("sign-in: {providers: {machine: {kind: pam, service: carrel-t-unwritten}}}\n"))
-                .contains("nobody can sign in by sign-in.providers.machine: there is no /etc/pam.d/carrel-t-unwritten");
+                .contains(
+                        "users cannot sign in with sign-in.providers.machine",
+                        "/etc/pam.d/carrel-t-unwritten does not exist");
     }
 
     @Test
@@ -135,7 +138,7 @@ class CheckCommandTest {
         assertThat(
                         check(
                                 "node: {docker: {socket: nowhere}}\napps: {a: {image: b}, c: {kind: web, command: [sh, \"{port}\"]}}\n"))
-                .contains("apps.a can't be started here: no engine answers")
+                .contains("apps.a cannot be started on this node: the container engine is unreachable")
                 .doesNotContain("apps.c");
     }
 
@@ -147,9 +150,9 @@ class CheckCommandTest {
         Files.setAttribute(directory, "unix:mode", 0711);
         Files.setAttribute(app, "unix:mode", 0700);
         assertThat(check("log: plain\n"))
-                .contains("apps.mine can't be started here: ")
+                .contains("apps.mine cannot be started on this node: ")
                 .contains("is not accessible to the users that sessions run as; run: chmod o+rX " + app);
         Files.setAttribute(app, "unix:mode", 0755);
-        assertThat(check("log: plain\n")).doesNotContain("apps.mine can't");
+        assertThat(check("log: plain\n")).doesNotContain("apps.mine cannot");
     }
 }

@@ -140,7 +140,7 @@ class JoinTest {
         byte[] request = newcomer(token, "joined").request();
         assertThatIOException()
                 .isThrownBy(() -> renewal.renew(request, Role.ALL))
-                .withMessageContaining("wasn't invited for these roles");
+                .withMessageContaining("was not invited with these roles");
         assertThat(renewal.renew(request, Set.of(Role.AGENT))).isNotEmpty();
         assertThatIOException()
                 .isThrownBy(() -> sessions(calls))
@@ -160,7 +160,7 @@ class JoinTest {
         });
         assertRefused(
                 new JoinToken(token.fingerprint(), token.id(), "0".repeat(32), token.expires(), token.doors()),
-                "no such token");
+                "does not recognize the token");
         assertThat(door.counts().turned(Turned.JOIN)).isEqualTo(2);
     }
 

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
+import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -16,6 +18,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.carrel.api.Json;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,6 +99,21 @@ class LoggingTest {
         }
         assertThat(Files.readString(file)).contains("INFO  quiet", "ERROR loud");
         assertThat(shown.toString(StandardCharsets.UTF_8)).contains("loud").doesNotContain("quiet");
+    }
+
+    @Test
+    void a_delayed_heartbeat_is_a_warning_only_after_the_start() {
+        AtomicLong now = new AtomicLong();
+        context.addTurboFilter(new StartupDelays(now::get));
+        ListAppender<ILoggingEvent> logged = new ListAppender<>();
+        logged.start();
+        var pekko = context.getLogger("org.apache.pekko.cluster.ClusterHeartbeat");
+        pekko.addAppender(logged);
+        pekko.warn("Cluster Node - Scheduled sending of heartbeat was delayed.");
+        pekko.warn("another problem");
+        now.set(StartupDelays.STARTUP.toNanos());
+        pekko.warn("Cluster Node - Scheduled sending of heartbeat was delayed.");
+        assertThat(logged.list).extracting(ILoggingEvent::getLevel).containsExactly(Level.INFO, Level.WARN, Level.WARN);
     }
 
     @Test
