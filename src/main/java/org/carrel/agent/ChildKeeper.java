@@ -214,7 +214,7 @@ public final class ChildKeeper implements AutoCloseable {
             copy.forks().end(copy.handle(), child.get().connection());
             asked.increment();
             log.info(
-                    "computation stopped app={} session={} pid={}" + " client={} why=\"requested by an administrator\"",
+                    "computation stopped app={} session={} pid={} client={} why=\"requested by an administrator\"",
                     copy.session().app(),
                     copy.session().id(),
                     pid,

@@ -35,7 +35,7 @@ final class NodeDrain {
     static NodeState.Step asBefore(AgentParts agentParts, NodeState.Step start, Instant now) {
         if (!agentParts.journal().isDrained()) return start;
         log.warn(
-                "node is still drained after the restart node={}" + " next=\"undrain the node to allow new sessions\"",
+                "node is still drained after the restart node={} next=\"undrain the node to allow new sessions\"",
                 agentParts.settings().node());
         NodeState.Step drained = start.next().on(new NodeEvent.Drain(true), now);
         List<NodeEffect> effects = new ArrayList<>(start.effects());

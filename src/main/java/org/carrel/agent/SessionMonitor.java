@@ -293,7 +293,7 @@ final class SessionMonitor implements AutoCloseable {
         if (!draining || !suspends || IdleDecision.isBusy(useSignals.working(), useSignals.cpuPercent()))
             return Optional.empty();
         return Optional.of(new IdleVerdict.Stop(
-                "the server is being drained: the session was" + " suspended and will resume when you open it again"));
+                "the server is being drained: the session was suspended and will resume when you open it again"));
     }
 
     private Optional<IdleVerdict> left(Asked one, UseSignals useSignals, Instant now) {

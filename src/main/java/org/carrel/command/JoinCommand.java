@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
         name = "join",
         description = {
             "Add this machine to a cluster, using a token from `carrel invite`.",
-            "The cluster's private key is not copied to this" + " machine, so the new node cannot invite other nodes."
+            "The cluster's private key is not copied to this machine, so the new node cannot invite other nodes."
         },
         footer = {"", "Example:", "  sudo carrel join", "  sudo carrel up"})
 public final class JoinCommand implements Callable<Integer> {

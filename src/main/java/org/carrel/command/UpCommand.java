@@ -52,7 +52,7 @@ public final class UpCommand implements Callable<Integer> {
     @Option(
             names = "--end-sessions",
             description = {
-                "When Carrel stops, also stop its sessions and leave" + " the cluster. Use this option in a container.",
+                "When Carrel stops, also stop its sessions and leave the cluster. Use this option in a container.",
                 "Open Rserve connections get the time set by `drain` to finish."
             })
     private boolean endSessions;

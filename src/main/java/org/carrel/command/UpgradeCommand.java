@@ -60,7 +60,7 @@ public final class UpgradeCommand implements Callable<Integer> {
             throw StartException.of(failed);
         }
         throw new StartException("no running Carrel was found (checked " + looked()
-                + "). Specify its location with --config FILE or" + " --state DIR, or start Carrel with `carrel up`");
+                + "). Specify its location with --config FILE or --state DIR, or start Carrel with `carrel up`");
     }
 
     private List<Path> sockets() {

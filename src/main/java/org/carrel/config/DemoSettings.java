@@ -175,7 +175,7 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
                 new AppId("machine"),
                 POOL,
                 "A machine of your own",
-                "A cloud machine that is started for you and shut" + " down when idle. The demo only simulates it.",
+                "A cloud machine that is started for you and shut down when idle. The demo only simulates it.",
                 Audience.EVERYBODY);
     }
 

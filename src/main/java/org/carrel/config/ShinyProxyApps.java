@@ -360,7 +360,7 @@ final class ShinyProxyApps {
             yaml.list("groups", List.of(ADMIN));
             notes.add(
                     limited.get(),
-                    "none of this app's access rules could be imported," + " so only administrators can start the app");
+                    "none of this app's access rules could be imported, so only administrators can start the app");
         }
         return false;
     }

@@ -158,7 +158,7 @@ public final class Placements implements Starts, AutoCloseable {
     public Begun start(SessionRequest start) throws InterruptedException {
         if (!isGateway.getAsBoolean())
             return new Begun.Impossible(
-                    "this node only runs sessions (role agent); send" + " the request to a node with the gateway role");
+                    "this node only runs sessions (role agent); send the request to a node with the gateway role");
         Optional<AppCatalog.Entry> entry = catalogue.find(start.key().app());
         if (entry.isEmpty())
             return new Begun.Impossible("app " + start.key().app() + " was not found; check the list of apps");

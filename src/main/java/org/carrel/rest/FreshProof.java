@@ -36,7 +36,7 @@ final class FreshProof {
         if (proof != Proof.COOKIE || confirmed.isEmpty())
             throw needPassword(
                     apiCall,
-                    "this request requires your user name and password;" + " send them with HTTP Basic authentication");
+                    "this request requires your user name and password; send them with HTTP Basic authentication");
         Optional<String> objection = csrf.objection(apiCall.request());
         if (objection.isPresent()) throw new Refusal(Problems.named(apiCall.head(), 403, "not-meant", objection.get()));
         if (!confirmations.holds(apiCall.request(), confirmed.get()))

@@ -26,7 +26,7 @@ public final class PeerRefusals {
         /// signed by this cluster and still no node's certificate
         SHAPE("the peer's certificate is not a node certificate"),
         ROLE("the peer's certificate does not have the required role"),
-        SHUT_OUT("the peer has been revoked; to allow it to rejoin" + " the cluster, run: carrel forget NODE --undo");
+        SHUT_OUT("the peer has been revoked; to allow it to rejoin the cluster, run: carrel forget NODE --undo");
 
         private final String sentence;
 

@@ -103,7 +103,7 @@ public record ServerKey(PrivateKey key, List<X509Certificate> chain) {
         if (text.contains("BEGIN ENCRYPTED PRIVATE KEY"))
             return "is protected by a password; remove the password with: openssl pkcs8 -in " + file + " -out NEW";
         if (text.contains("BEGIN RSA PRIVATE KEY") || text.contains("BEGIN EC PRIVATE KEY"))
-            return "uses an older key format; convert the key to PKCS" + " #8 with: openssl pkcs8 -topk8 -nocrypt -in "
+            return "uses an older key format; convert the key to PKCS #8 with: openssl pkcs8 -topk8 -nocrypt -in "
                     + file + " -out NEW";
         return "does not contain a private key; the file should start with -----BEGIN PRIVATE KEY-----";
     }

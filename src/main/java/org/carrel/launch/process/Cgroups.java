@@ -196,9 +196,7 @@ final class Cgroups {
 
     /// @param why with the next step
     private static void unlimited(String why) {
-        log.warn(
-                "session limits are not enforced, so a single" + " session can use all of this machine's memory: {}",
-                why);
+        log.warn("session limits are not enforced, so a single session can use all of this machine's memory: {}", why);
     }
 
     static Cgroups none() {
