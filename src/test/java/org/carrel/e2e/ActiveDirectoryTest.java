@@ -132,7 +132,10 @@ class ActiveDirectoryTest extends DirectoryContract {
         try (RunningCarrel carrel = RunningCarrel.upBy(this::write)) {
             assertThat(carrel.command("check", "--user", "LAB\\cleo").said())
                     .containsPattern("groups there: .*inner")
-                    .contains("lab.groups: stats\n", "is called cleo here, if new\n", "apps: lab\n");
+                    .contains(
+                            "lab.groups: stats\n",
+                            "user name in Carrel after the first sign-in: cleo\n",
+                            "apps: lab\n");
             carrel.token("dora");
             carrel.command("user", "groups", "dora", "--add", "stats");
             assertThat(carrel.command("check", "--user", "dora@lab.example").said())

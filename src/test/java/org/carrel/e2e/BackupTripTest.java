@@ -56,7 +56,7 @@ class BackupTripTest {
             String[] restore = {"restore", archive.toString(), "--passphrase-file", words.toString(), "--yes"};
             RunningCarrel.Said inUse = carrel.command(restore);
             assertThat(inUse.status()).as(inUse.said()).isNotZero();
-            assertThat(inUse.said()).contains("Carrel runs here");
+            assertThat(inUse.said()).contains("Carrel is running with the state directory");
 
             carrel.kill9();
             Path lost = Files.createDirectory(program.resolve("lost"));
@@ -89,7 +89,7 @@ class BackupTripTest {
             RunningCarrel.await("the file is back", () -> said(carrel, log).contains("2 beginnings here"));
             carrel.kill9();
             RunningCarrel.Said beside = carrel.command(restore);
-            assertThat(beside.said()).contains("newer files here");
+            assertThat(beside.said()).contains("already existed on this machine and were not restored");
             carrel.startAgain();
             assertThat(carrel.start("ada", "desk", "one").get("id")).isEqualTo(second.get("id"));
             assertThat(used(carrel)).isEqualTo(used).contains("ben");

@@ -104,23 +104,24 @@ class BrowserTest {
             Page page = context.newPage();
             Visit.signIn(page, carrel, "ada");
             page.getByLabel("Start: A machine of your own").click();
-            // it may still boot: the page that says so goes on by itself
-            Locator machine = page.getByText("It is yours, ada");
+            // it may still boot: the page that says so will reconnect automatically
+            Locator machine = page.getByText("It is assigned to you, ada");
             assertThat(machine).isVisible(visibleWithin());
             String address = page.url();
 
             page.getByText("My sessions").click();
-            page.getByLabel("Return to it: A machine of your own").click();
+            page.getByLabel("Resume: A machine of your own").click();
             assertThat(machine).isVisible(visibleWithin());
             assertThat(page.url()).isEqualTo(address);
 
             page.navigate(carrel.portal() + "/");
-            page.getByLabel("Give it back: A machine of your own").click();
+            page.getByLabel("Release machine: A machine of your own").click();
             page.locator("dialog .danger").click();
             assertThat(page.getByLabel("Start: A machine of your own")).isVisible();
             page.reload();
             assertThat(page.getByLabel("Start: A machine of your own")).isVisible();
-            assertThat(page.getByLabel("Give it back: A machine of your own")).hasCount(0);
+            assertThat(page.getByLabel("Release machine: A machine of your own"))
+                    .hasCount(0);
         }
     }
 
@@ -160,7 +161,7 @@ class BrowserTest {
             ada.locator("carrel-bar li", new Page.LocatorOptions().setHasText("ben"))
                     .locator("button")
                     .click();
-            assertThat(ben.locator("carrel-bar .veil")).containsText("no longer in this session");
+            assertThat(ben.locator("carrel-bar .veil")).containsText("no longer have access to this session");
             ada.keyboard().press("Escape");
 
             phone.clearCookies();
@@ -202,7 +203,7 @@ class BrowserTest {
 
             portal.locator(".leave").click();
             portal.waitForURL("**/sign-in?out");
-            assertThat(app.locator("carrel-bar .veil")).containsText("goes on by itself");
+            assertThat(app.locator("carrel-bar .veil")).containsText("will reconnect automatically");
             Visit.signIn(portal, carrel, "admin");
             app.waitForFunction("!document.body.inert");
             assertThat(app.evaluate("document.querySelector('#say').value")).isEqualTo("not sent yet");
@@ -252,10 +253,10 @@ class BrowserTest {
             Page account = context.newPage();
             // one that has run out is refused as this one is
             account.navigate(carrel.portal() + "/account#confirmed=over");
-            account.getByText("Make one for 30 days").press("Enter");
+            account.getByText("Create a token (30 days)").press("Enter");
             account.locator("#confirm-password").fill("not this");
             account.keyboard().press("Enter");
-            assertThat(account.locator("dialog [role=alert]")).containsText("don't belong together");
+            assertThat(account.locator("dialog [role=alert]")).containsText("Incorrect user name or password");
             account.keyboard().type(RunningCarrel.PASSWORD + "\n");
             assertThat(account.locator("#token")).isVisible();
             account.locator(".leave").press("Enter");

@@ -57,14 +57,14 @@ class ClosedPlaceTest {
             // ends at the latest with the process
             for (String line : (Iterable<String>) carrel.inputReader().lines()::iterator) {
                 said.add(line);
-                if (line.contains(" membership open ")) break;
+                if (line.contains(" cluster membership started ")) break;
             }
         } finally {
             carrel.destroy();
             watch.join();
         }
-        assertThat(said).as("%s", said).anyMatch(line -> line.contains("root given up"));
-        assertThat(said).as("%s", said).anyMatch(line -> line.contains(" membership open "));
+        assertThat(said).as("%s", said).anyMatch(line -> line.contains("dropped root privileges"));
+        assertThat(said).as("%s", said).anyMatch(line -> line.contains(" cluster membership started "));
     }
 
     private static boolean ended(Process process) {

@@ -60,7 +60,8 @@ class ConnectTest {
 
     @Test
     void a_key_is_for_who_may_publish_and_for_nothing_else() throws Exception {
-        assertThatThrownBy(() -> PublishClient.of(carrel, "ben")).hasMessageContaining("may not publish");
+        assertThatThrownBy(() -> PublishClient.of(carrel, "ben"))
+                .hasMessageContaining("does not have permission to publish");
         for (String path : List.of("/", "/account", "/app/tides", "/api/v1/sessions", "/api/v1/tokens"))
             assertThat(ada.send("GET", path, BodyPublishers.noBody()).statusCode())
                     .as(path)

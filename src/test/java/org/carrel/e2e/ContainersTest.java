@@ -99,7 +99,7 @@ class ContainersTest {
         assertPage("ada", first, "/", "first edition");
         assertThat(carrel.send("ada", "POST", "/api/v1/sessions", "{\"app\":\"absent\"}")
                         .body())
-                .contains("there is no image nowhere here");
+                .contains("the image nowhere is not on this node");
     }
 
     @Test

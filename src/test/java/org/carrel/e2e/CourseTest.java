@@ -87,7 +87,7 @@ class CourseTest {
     @ValueSource(ints = {1280, 360})
     void ten_places_are_missing_tomorrow_and_that_is_mended_on_the_page(int width) throws IOException {
         page.setViewportSize(width, 800);
-        press("Plan a course");
+        press("Schedule a course");
         page.locator("#course-title").fill("Übung <b>1");
         page.getByLabel("Quiz").press("Space");
         page.getByLabel("stats (60)").press("Space");
@@ -95,11 +95,11 @@ class CourseTest {
         press("Save");
         assertThat(page.locator("article h2")).hasText("Übung <b>1");
         assertThat(page.locator("article")).containsText("9:00");
-        assertThat(page.locator(".summary")).hasText("60 expected, room for 50: 10 places are missing.");
+        assertThat(page.locator(".summary")).hasText("60 expected, room for 50: 10 seats short.");
         assertUsable();
         press("Reserve less");
         page.locator("dialog .danger").press("Enter");
-        assertThat(page.locator(".summary")).hasText("60 expected, and there is room for all.");
+        assertThat(page.locator(".summary")).hasText("60 expected, and there is room for everyone.");
     }
 
     @Test
@@ -114,8 +114,8 @@ class CourseTest {
         assertThat(carrel.start("s1", "quiz", "default").get("id").asText()).isIn(warm);
         carrel.send("s2", "POST", "/api/v1/sessions", "{\"app\":\"broken\"}");
 
-        press("Who came");
-        assertThat(page.locator("dialog")).containsText("2 of 3 came. Open now: 1. It broke for: 1.");
+        press("Attendance");
+        assertThat(page.locator("dialog")).containsText("2 of 3 attended, 1 active now, 1 had an error.");
         assertThat(page.locator("dialog details")).containsText(Pattern.compile("s2, Broken.*no package xyz"));
         assertThat(page.locator("dialog")).containsText("Not seen (58)");
         assertUsable();

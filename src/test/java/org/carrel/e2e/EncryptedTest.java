@@ -123,9 +123,9 @@ class EncryptedTest {
             count(page, 3);
             // sessions outlive `carrel up`, and this one shall not
             page.navigate(portal() + "/");
-            page.getByLabel("More about Counter").click();
+            page.getByLabel("More options for Counter").click();
             page.getByLabel("Stop: Counter").click();
-            page.click("dialog button:has-text('Stop it')");
+            page.click("dialog button:has-text('Stop session')");
             page.getByLabel("Stop: Counter").waitFor(new Locator.WaitForOptions().setState(DETACHED));
         }
     }

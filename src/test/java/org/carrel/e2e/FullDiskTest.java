@@ -95,7 +95,7 @@ class FullDiskTest {
                     : meanwhile.body();
             assertThat(said).containsAnyOf("the disk of", "No space left", "Read-only");
             assertThatThrownBy(() -> carrel.tokenOf("ada", "use"))
-                    .hasMessageContaining("\"detail\":\"the token can't be written down");
+                    .hasMessageContaining("\"detail\":\"could not save the token");
             assertThat(troubles(carrel)).contains("disk");
 
             fault.end(disk);

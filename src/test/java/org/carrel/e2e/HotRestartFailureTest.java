@@ -99,7 +99,7 @@ class HotRestartFailureTest {
                     }
                 }
                 assertThat(command.waitFor()).as("%s", said).isZero();
-                assertThat(said).anyMatch(line -> line.contains("is gone in the middle of it; starting"));
+                assertThat(said).anyMatch(line -> line.contains("exited during the handover; starting"));
                 carrel.isNow(String.join("\n", said));
                 assertThat(pid(carrel.raw("ada", id, "GET", "/who", ""))).isEqualTo(pid);
             } finally {
@@ -120,7 +120,7 @@ class HotRestartFailureTest {
             Files.createDirectory(users); // nothing can be read from it
             RunningCarrel.Said tried = carrel.tryUpgrade();
             assertThat(tried.status()).as(tried.said()).isNotZero();
-            assertThat(tried.said()).contains("not started", pid + " goes on");
+            assertThat(tried.said()).contains("not started", pid + " is still running");
             assertThat(ProcessHandle.of(pid)).isPresent();
             Files.delete(users);
             assertThat(carrel.health()).isEqualTo(200);

@@ -43,7 +43,7 @@ class HungHomeTest {
                 for (String id : hanging)
                     assertThat(carrel.awaitState("ada", id, "ended").toString())
                             .contains(home.toString())
-                            .contains("doesn't answer");
+                            .contains("is not responding");
                 assertThat(troubles(carrel)).contains(home.toString());
             }
             RunningCarrel.await("nothing hangs", () -> !troubles(carrel).contains(home.toString()));

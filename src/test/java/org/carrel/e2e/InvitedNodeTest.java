@@ -76,12 +76,12 @@ class InvitedNodeTest {
         // what n1 says of itself tells where its door is, too
         RunningCarrel.await("n2 knows where n1 is", () -> !roles(second, "n1").isEmpty());
         RunningCarrel.Said drain = second.command("drain", "n1");
-        assertThat(drain.said()).contains("asked by nodes with the role gateway");
+        assertThat(drain.said()).contains("requires the role gateway");
         RunningCarrel.Said cant = second.command("invite");
         assertThat(cant.status()).isNotZero();
-        assertThat(cant.said()).contains("ask one that has the cluster's key");
+        assertThat(cant.said()).contains("run the command on a node that has the key");
         RunningCarrel.Said revoked = second.command("forget", "n1", "--revoke");
-        assertThat(revoked.said()).contains("ask one that has the cluster's key");
+        assertThat(revoked.said()).contains("run the command on a node that has the key");
         assertThat(first.command("forget", "n2", "--revoke").status()).isZero();
         RunningCarrel.await("n1 shows nothing of it", () -> first.nodeStates().equals(Map.of("n1", "up")));
         RunningCarrel.await("n2 has lost n1", () -> !second.nodeStates().equals(both));

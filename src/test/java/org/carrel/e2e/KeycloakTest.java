@@ -219,7 +219,8 @@ class KeycloakTest {
                 "the news",
                 Duration.ofMinutes(1),
                 () -> cluster.nodes().stream()
-                        .anyMatch(gateway -> gateway.outputText().contains("user out user=cleo")));
+                        .anyMatch(gateway ->
+                                gateway.outputText().contains("suspended after identity provider check user=cleo")));
         long heard = System.nanoTime();
         home.waitForURL(SIGN_IN);
         // nobody can work on it any more: the bar's card lies over the app

@@ -59,7 +59,7 @@ class LedgerRunTest {
                 RunningCarrel carrel = carrel(postgres)) {
             live(carrel);
             carrel.stop();
-            Map<String, JsonNode> started = lines(carrel, "workload started");
+            Map<String, JsonNode> started = lines(carrel, "session process started");
             Map<String, JsonNode> ended = lines(carrel, "session ended");
             Map<String, Double> written = sums("jdbc:sqlite:" + carrel.state().resolve("n/ledger/ledger.db"), "", "");
             assertThat(sums(postgres.url(), Postgres.USER, Postgres.PASSWORD)).isEqualTo(written);

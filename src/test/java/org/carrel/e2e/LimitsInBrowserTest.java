@@ -66,10 +66,10 @@ class LimitsInBrowserTest {
 
         Page admin = signedIn(browser, carrel, "admin");
         admin.navigate(carrel.portal() + "/app/desk/second");
-        assertThat(admin.locator("h1")).hasText("You have all you may have");
+        assertThat(admin.locator("h1")).hasText("You have reached your limit");
         Assertions.assertThat(Chromium.barriers(admin.mainFrame())).isEmpty();
-        admin.getByText("End it and start this").click();
-        button(admin, "Stop it").click();
+        admin.getByText("Stop and continue").click();
+        button(admin, "Stop session").click();
         awaitDesk(admin);
         Assertions.assertThat(admin.url()).doesNotContain(first);
 

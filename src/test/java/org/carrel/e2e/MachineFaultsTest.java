@@ -78,7 +78,7 @@ class MachineFaultsTest {
         mend();
         assertThat(first.raw("ada", old, "GET", "/", "")).isEqualTo("ok");
         assertThat(first.command("sessions").said())
-                .contains(old + ": found again on n2, beside "
+                .contains(old + ": this session is reachable again on n2, and its replacement "
                         + first.json(anew).get("id").asText());
     }
 

@@ -117,7 +117,7 @@ class ManyStartsTest {
     }
 
     private static boolean isFull(String refusal) {
-        return refusal.startsWith("there is no room just now");
+        return refusal.startsWith("no server has free capacity right now");
     }
 
     private static boolean isUnanswered(String refusal) {
@@ -127,7 +127,7 @@ class ManyStartsTest {
     private static String placements(RunningCarrel carrel) {
         return carrel.outputText()
                 .lines()
-                .filter(line -> line.contains("placed user="))
+                .filter(line -> line.contains("placement finished user="))
                 .collect(Collectors.joining("\n"));
     }
 

@@ -107,10 +107,11 @@ class PowerCutTest {
     }
 
     private void nothingSaysRunning(Page portal, Instant cut) throws Exception {
-        assertThat(portal.locator(".session .chip")).hasText("No answer");
+        assertThat(portal.locator(".session .chip")).hasText("Not responding");
         System.out.println("cut at " + cut + "; the open portal says so after " + millisSince(cut) + " ms");
-        softly.assertThat(portal.innerText("main")).doesNotContain("Running", "Return to it", "1 open");
-        for (User user : users) user.page.getByText("Silent since").first().waitFor();
+        softly.assertThat(portal.innerText("main")).doesNotContain("Running", "Resume", "1 open");
+        for (User user : users)
+            user.page.getByText("Server not responding since").first().waitFor();
         System.out.println("all open pages say so after " + millisSince(cut) + " ms");
         for (int number : List.of(1, 2)) {
             softly.assertThat(lab.sessions(number)).hasSameSizeAs(users).allMatch(it -> it.has("silentSince"));
@@ -131,7 +132,7 @@ class PowerCutTest {
             Instant clicked = Instant.now();
             for (User user : some)
                 user.page.locator("[data-act=anew], .session a.primary").dispatchEvent("click");
-            for (User user : some) user.page.getByText("Go on with the copy").dispatchEvent("click");
+            for (User user : some) user.page.getByText("Continue with the copy").dispatchEvent("click");
             for (User user : some) {
                 String found = user.page.locator("#found:not(:empty)").innerText();
                 user.page.locator("#count").dispatchEvent("click");

@@ -123,7 +123,8 @@ class PublishCommandTest {
         String directory = page("dry", "text");
         Files.writeString(Path.of(directory, ".env"), "");
         assertThat(done("publish", directory, "--dry-run"))
-                .contains("static (index.html)", "index.html (4 B)", ".env (may hold secrets", "the new app \"dry\"");
+                .contains(
+                        "static (index.html)", "index.html (4 B)", ".env (may contain secrets", "the new app \"dry\"");
         assertThat(carrel.json(done("publish", directory, "--dry-run", "--json"))
                         .at("/bundle/files/index.html")
                         .asInt())
@@ -146,7 +147,7 @@ class PublishCommandTest {
         Files.delete(large);
         Files.writeString(Path.of(directory, "manifest.json"), PublishClient.manifest("shiny"));
         assertThat(run("publish", directory)).isEqualTo(1);
-        assertThat(errors()).contains("The deploy failed: ");
+        assertThat(errors()).contains("The deployment failed: ");
         assertThat(out.size()).isZero();
     }
 

@@ -69,7 +69,7 @@ class PublishedBuildsTest {
     void a_wrong_version_of_r_says_which_there_are() throws Exception {
         Map<String, Object> more = Map.of("environment", Map.of("r", Map.of("requires", "~=3.1.0")));
         assertThat(publish("shiny", more, Map.of("app.R", "")).error())
-                .contains("needs R ~=3.1.0, and this machine has 4.");
+                .contains("requires R ~=3.1.0, but this server only has 4.");
     }
 
     @Test

@@ -100,7 +100,7 @@ class PublishedInUseTest {
             assertThat(ben.at(at(2)).follow(ben.deploy(app, first, true)).error())
                     .isEmpty();
             PublishClient.Ended broken = ben.publish(app, shiny("stop('no such table')"));
-            assertThat(broken.error()).contains("doesn't start", "no such table");
+            assertThat(broken.error()).contains("failed to start", "no such table");
             assertThat(seenBy("ada", "back")).containsOnly("one");
             allHear(pages, 4);
         } finally {
@@ -145,7 +145,7 @@ class PublishedInUseTest {
                 "",
                 "Authorization: Bearer " + at(0).token("ada"));
         assertThat(byAddress.statusLine()).contains(" 403 ");
-        assertThat(byAddress.body()).contains("trust the app");
+        assertThat(byAddress.body()).contains("mark the app as trusted");
     }
 
     @Test
@@ -159,7 +159,7 @@ class PublishedInUseTest {
         Map<String, TarGz> archives = Map.of(
                 "is a link",
                 new TarGz().header("key", TarConstants.LF_SYMLINK, 0, "../key"),
-                "lies outside",
+                "is outside",
                 new TarGz().file("../../out", "x"),
                 "more than 100,000 files",
                 million,

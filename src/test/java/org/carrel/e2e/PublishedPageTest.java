@@ -74,7 +74,7 @@ class PublishedPageTest {
 
     private void makeKey() {
         ada.navigate(carrel.portal() + "/account");
-        press(ada, "Make a key for publishing, for a year");
+        press(ada, "Create a publishing key (1 year)");
         prove(ada);
         assertThat(ada.locator("[aria-labelledby=tokens-title] li")).containsText(Pattern.compile("until .* \\d{4} "));
         ada.navigate(carrel.portal());
@@ -118,7 +118,7 @@ class PublishedPageTest {
         press(ada, "Make live: Version 2");
         assertThat(ada.locator(".summary")).containsText("Version 2 is live.");
         assertThat(ada.locator("#versions")).isFocused();
-        press(ada, "Go back: Version 1");
+        press(ada, "Roll back: Version 1");
         assertThat(ada.locator(".summary")).containsText("Version 1 is live.");
         press(ada, "Log: ada");
         assertThat(ada.locator("dialog .log")).containsText("Listening");
@@ -131,7 +131,7 @@ class PublishedPageTest {
         ada.locator("#upload-files").setInputFiles(notes);
         assertThat(ada.locator("dialog")).containsText("No app was found.");
         ada.locator("#upload-files").setInputFiles(Files.writeString(folder.resolveSibling("app.R"), "stop('boom')"));
-        ada.getByLabel("For a preview first").press("Space");
+        ada.getByLabel("Upload as a preview").press("Space");
         submit();
         assertThat(ada.locator(".build .chip")).hasText("Failed");
         assertThat(ada.locator(".build .log")).containsText("boom");
@@ -149,27 +149,27 @@ class PublishedPageTest {
     }
 
     private void share() throws IOException {
-        press(ada, "Change: Audience");
+        press(ada, "Edit: Access");
         ada.locator("#audience-users").fill("Ben, zed");
         submit();
-        assertThat(ada.locator("dialog .problem")).containsText("Nobody signs in as \"zed\"");
+        assertThat(ada.locator("dialog .problem")).containsText("User not found: \"zed\"");
         assertUsable(ada, "audience");
         ada.locator("#audience-users").fill("Ben");
         submit();
-        assertThat(ada.locator("main")).containsText("Until an administrator trusts this one");
+        assertThat(ada.locator("main")).containsText("Until an administrator trusts this app");
         assertUsable(ada, "app");
 
         Page admin = signedIn("admin", "fr");
         admin.getByText("Applications publiées").press("Enter");
-        assertThat(admin.locator("tbody")).containsText("Dès que l’administration lui fait confiance");
+        assertThat(admin.locator("tbody")).containsText("En attente de l’approbation d’un administrateur");
         assertUsable(admin, "list");
         admin.getByText("Q3 <b>1").press("Enter");
         assertThat(admin.locator(".secrets")).containsText("KEY");
         assertUsable(admin, "admin");
-        press(admin, "Lui faire confiance");
+        press(admin, "Approuver l’application");
         admin.locator("dialog .danger").press("Enter");
         prove(admin);
-        assertThat(admin.getByText("Retirer la confiance")).isVisible();
+        assertThat(admin.getByText("Retirer l’approbation")).isVisible();
         admin.navigate(carrel.portal() + "/audit");
         assertThat(admin.locator("tbody")).containsText("Aperçu de la version : 2");
         admin.close();
@@ -177,14 +177,14 @@ class PublishedPageTest {
 
     private void breakForVisitor() throws IOException {
         Page ben = signedIn("ben", "en");
-        assertThat(ben.getByText("My hours")).isVisible();
+        assertThat(ben.getByText("My usage")).isVisible();
         assertThat(ben.getByText("Published apps")).hasCount(0);
         console.refused(404, ada.url());
         assertThat(ben.navigate(ada.url()).status()).isEqualTo(404);
         String preview = carrel.portal() + "/app/q3-b-1/version-2";
         console.refused(503, preview);
         ben.navigate(preview);
-        assertThat(ben.locator("main")).containsText("This link leads to a preview");
+        assertThat(ben.locator("main")).containsText("This link opens a preview");
         ben.navigate(carrel.portal() + "/app/q3-b-1");
         assertThat(ben.locator("#said")).hasText("one 134 FALSE sesame");
 
@@ -204,11 +204,11 @@ class PublishedPageTest {
     }
 
     private void delete() throws IOException {
-        press(ada, "Delete the app");
-        assertThat(ada.locator("dialog")).containsText("3 versions, its secrets and its audience are lost");
+        press(ada, "Delete app");
+        assertThat(ada.locator("dialog")).containsText("including 3 versions, its secrets and its access settings");
         assertUsable(ada, "delete");
         ada.locator("dialog .danger").press("Enter");
-        assertThat(ada.locator(".empty")).hasText("Nothing is published yet.");
+        assertThat(ada.locator(".empty")).hasText("No apps have been published yet.");
     }
 
     private void choose(String data) throws IOException {

@@ -125,7 +125,7 @@ class PublishingClientsTest {
         Rsconnect bens = rsconnect(r.rscript());
         bens.connectByKey(balancer.portal(), ben.key());
         Path copy = bens.laptop().write(name, shiny("'four'"));
-        assertThat(failed(bens.deploy(copy, "appName = '" + name + "'"))).contains("name it once by its id", guid);
+        assertThat(failed(bens.deploy(copy, "appName = '" + name + "'"))).contains("specify its ID once", guid);
         succeeded(bens.deploy(copy, "appId = '" + guid + "'"));
         succeeded(bens.deploy(bens.laptop().write("checkout", shiny("'five'")), "appName = '" + name + "'"));
         assertThat(liveVersion(name)).isEqualTo(5);
@@ -167,10 +167,11 @@ class PublishingClientsTest {
             page.fill("input[name=user]", "ada");
             page.fill("input[name=password]", RunningCarrel.PASSWORD);
             page.keyboard().press("Enter");
-            page.getByText("Yes, it is mine").click();
+            page.getByText("Authorize", new Page.GetByTextOptions().setExact(true))
+                    .click();
             page.fill("#confirm-password", RunningCarrel.PASSWORD);
             page.keyboard().press("Enter");
-            page.getByText("Go back to the program").waitFor();
+            page.getByText("You can return to the program").waitFor();
         }
     }
 

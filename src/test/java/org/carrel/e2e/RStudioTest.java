@@ -238,7 +238,7 @@ class RStudioTest {
         var third = gateway.send(
                 "ada", "POST", "/api/v1/sessions", "{\"app\":\"desk\",\"name\":\"third\",\"node\":\"n1\"}");
         assertThat(third.statusCode() / 100).as(third.body()).isEqualTo(4);
-        assertThat(third.body()).contains("you have a session of");
+        assertThat(third.body()).contains("you already have a session of");
         assertThat(poll.get()).as("events").isZero();
         first.stop();
         second.stop();
@@ -268,13 +268,13 @@ class RStudioTest {
                     late);
         }
         gateway.awaitState("ben", polling.session(), "ended");
-        assertThat(polling.shown().get("reason").asText()).contains("nobody has used it for", "keeps your objects");
+        assertThat(polling.shown().get("reason").asText()).contains("has been idle for", "will restore your R objects");
         assertThat(RStudioServerDouble.sessions("carrel-t-ben")).as("suspended").isEmpty();
         assertThat(tab.get()).isPositive();
         assertThat(busy.shown().get("state").asText()).as("R computes").isEqualTo("ready");
         assertThat(RStudioServerDouble.sessions("carrel-t-ada")).containsExactly(busyPid);
         gateway.awaitState("ada", busy.session(), "ended");
-        assertThat(busy.shown().get("reason").asText()).contains("nobody has used it for");
+        assertThat(busy.shown().get("reason").asText()).contains("has been idle for");
     }
 
     private static JsonNode uncheckedShown(RStudioDesk desk) {

@@ -326,7 +326,7 @@ final class RunningCarrel implements AutoCloseable {
     /// On a certain machine of its cluster. One that has just joined is up before it has told which apps it has.
     JsonNode startAt(String node, String user, String app, String name) throws Exception {
         String body = "{\"app\":\"" + app + "\",\"name\":\"" + name + "\",\"node\":\"" + node + "\"}";
-        return ready(user, begin(user, body, answer -> answer.body().contains("no machine can take")));
+        return ready(user, begin(user, body, answer -> answer.body().contains("no server can run")));
     }
 
     /// Asks for a session; again when it is told to, as by a machine that is busy.

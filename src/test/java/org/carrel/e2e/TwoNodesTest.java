@@ -101,7 +101,7 @@ class TwoNodesTest {
         }
         assertThat(one.send("ada", "GET", "/api/v1/sessions/" + id + "/logs", "")
                         .body())
-                .contains("hello listens");
+                .contains("hello is listening");
         // stopped where it doesn't run
         assertThat(one.send("ada", "DELETE", "/api/v1/sessions/" + id, "").statusCode() / 100)
                 .isEqualTo(2);

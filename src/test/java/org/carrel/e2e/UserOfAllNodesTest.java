@@ -33,11 +33,13 @@ class UserOfAllNodesTest {
             // a machine is up before it has told of itself
             Await.until("both are asked", Duration.ofMinutes(1), () -> {
                 String said = first.command("check", "--user", "zoe").said();
-                return said.contains("account of n2") && said.contains("account of n3");
+                return said.contains("account on n2") && said.contains("account on n3");
             });
             assertThat(first.command("check", "--user", "zoe").said())
-                    .contains("account of n2: none, so a uid", "account of n3: none, so a uid")
-                    .doesNotContain("account of n1");
+                    .contains(
+                            "account on n2: none (sessions run with a uid",
+                            "account on n3: none (sessions run with a uid")
+                    .doesNotContain("account on n1");
             third.kill9();
             post(first, "", "{\"user\":\"yan\",\"password\":\"" + RunningCarrel.PASSWORD + "\"}");
             try (RawWebSocket open = second.webSocket("zoe", session, "/echo")) {

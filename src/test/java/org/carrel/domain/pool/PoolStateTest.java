@@ -37,8 +37,7 @@ class PoolStateTest {
     void the_page_says_how_many_are_warm_and_why() {
         PoolDesk desk = new PoolDesk(rules(5, 3));
         desk.list();
-        assertThat(desk.state.plan().sentence())
-                .isEqualTo("3 kept warm because min-free is 3 (0 ready, 3 starting)");
+        assertThat(desk.state.plan().sentence()).isEqualTo("3 kept warm because min-free is 3 (0 ready, 3 starting)");
     }
 
     @Test
