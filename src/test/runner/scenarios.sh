@@ -48,7 +48,7 @@ scenario_membership() {
 scenario_power_cut() { junit PowerCutTest "away=$(size 60 1)" "users=$(size 20 2)"; }
 
 # Lose packets, freeze and kill nodes, move clocks and damage records on three nodes.
-scenario_machine_faults() { junit MachineFaultsTest ${small:+rounds=1}; }
+scenario_machine_faults() { junit MachineFaultsTest ${small:+rounds=1 seconds=15}; }
 
 # Restore a backup on three emptied nodes.
 scenario_cluster_restore() { junit ClusterInUseTest; }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// With Samba as a real Active Directory.
+/// The scenario `active-directory`: users sign in against Samba, which runs as a real Active Directory server.
 @Needs(PERL)
 @LongScenario("active-directory")
 class ActiveDirectoryTest extends DirectoryContract {
@@ -131,7 +131,7 @@ class ActiveDirectoryTest extends DirectoryContract {
     void whoever_sets_it_up_sees_the_groups_that_came_and_those_given_here() throws Exception {
         try (RunningCarrel carrel = RunningCarrel.upBy(this::write)) {
             assertThat(carrel.command("check", "--user", "LAB\\cleo").said())
-                    .containsPattern("groups there: .*inner")
+                    .containsPattern("groups at the provider: .*inner")
                     .contains(
                             "lab.groups: stats\n",
                             "user name in Carrel after the first sign-in: cleo\n",
@@ -139,7 +139,7 @@ class ActiveDirectoryTest extends DirectoryContract {
             carrel.token("dora");
             carrel.command("user", "groups", "dora", "--add", "stats");
             assertThat(carrel.command("check", "--user", "dora@lab.example").said())
-                    .contains("lab.groups: none\n", "is called dora here\n", "apps: lab\n");
+                    .contains("lab.groups: none\n", "user name in Carrel: dora\n", "apps: lab\n");
         }
     }
 

@@ -11,8 +11,9 @@ import org.carrel.support.Needs;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 
-/// One machine leaves an older version, goes back, and leaves it again. `-Dcarrel.from` names a checkout of that
-/// version that has been built; `-Dcarrel.back` another one to go back to.
+/// The scenario `downgrade`: one node is upgraded from an older version, rolled back, and upgraded again. The
+/// parameter `from` is a built checkout of the older version. The parameter `back` selects another checkout to roll
+/// back to.
 @LongScenario("downgrade")
 @Needs({Needs.Thing.ROOT, Needs.Thing.PERL})
 class BackAndForthTest {

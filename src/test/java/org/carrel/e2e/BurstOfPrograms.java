@@ -38,14 +38,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/// Many begins in a few seconds on whole programs: gateways that run nothing, and machines of unequal size.
-/// Each begin is a process of its own, a small server in Perl.
-///
-/// Not part of the suite, since so many programs on one small machine take minutes: `mvn test -Dtest=BurstOfPrograms`,
-/// with 3 machines, 2 gateways and 60 begins, or with `-Dcarrel.begins=300 -Dcarrel.machines=6 -Dcarrel.gateways=4`.
-/// With `-Dcarrel.warm=600` so many sessions are begun and ended before, few at a time: the burst then meets programs
-/// that have been at work for a while, not ones that have just started. With `-Dcarrel.bursts=3` it comes three times.
-/// With `-Dcarrel.together=true` the machines share one JVM, and the gateways but the last, which is killed, another.
+/// The scenario `cluster-burst`: many sessions start within a few seconds on real Carrel processes. The gateways run
+/// no sessions, and the nodes differ in size. Each session is a small server in Perl. The parameters `begins`,
+/// `machines` and `gateways` set the size. `warm=600` first starts and ends 600 sessions, a few at a time, so that the
+/// burst reaches processes that are warmed up. `bursts=3` runs the burst three times. With `together=true`, the nodes
+/// share one JVM, and the gateways share another, except for the last gateway, which is killed.
 @LongScenario("cluster-burst")
 @Needs({Needs.Thing.ROOT, Needs.Thing.PERL})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

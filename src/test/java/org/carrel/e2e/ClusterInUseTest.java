@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The big days of three machines, each run by a property of its own: a class begins, a new version comes, all is
-/// restored from a backup.
+/// The scenarios `class-start`, `upgrade-from-release` and `cluster-restore`: on three nodes, a whole class starts its
+/// sessions, a new version is installed, and the cluster is restored from a backup.
 @Needs({Thing.NAMESPACES, Thing.IPTABLES, Thing.PERL, Thing.R})
 class ClusterInUseTest {
     @TempDir
@@ -80,7 +80,7 @@ class ClusterInUseTest {
         }
     }
 
-    /// `-Dcarrel.from` names a checkout of the older version that has been built.
+    /// The parameter `from` is a built checkout of the older version.
     @Test
     @LongScenario("upgrade-from-release")
     void pages_and_files_go_on_while_one_machine_after_the_other_leaves_an_older_version() throws Exception {
@@ -107,8 +107,16 @@ class ClusterInUseTest {
                 for (Page page : pages) assertThat(page.locator("#page")).hasText(Integer.toString(upgraded));
                 lab.awaitUp();
                 allBeginWithTheirFiles(lab, "desk", "after" + upgraded);
+                for (int number : NUMBERS) listsAllNodesAsUp(lab.node(number));
             }
         }
+    }
+
+    private static void listsAllNodesAsUp(RunningCarrel node) throws Exception {
+        RunningCarrel.Said nodes = node.command("nodes");
+        System.out.print(nodes.said());
+        assertThat(nodes.status()).isZero();
+        for (int number : NUMBERS) assertThat(nodes.said()).containsPattern("(?m)^n" + number + " +up ");
     }
 
     @Test

@@ -15,9 +15,8 @@ import org.carrel.e2e.MeteredCarrel.Cost;
 import org.carrel.e2e.MeteredCarrel.Size;
 import org.carrel.gateway.support.RawClient;
 
-/// The rows of "Cost as work grows" in docs/benchmarks.md. Each prepares what it needs, does `n` times the everyday
-/// work
-/// of its subject, and checks that it was done.
+/// The rows of "Cost as work grows" in docs/benchmarks.md. Each row prepares what it needs, does its typical work `n`
+/// times, and checks that the work was done.
 enum GrowingWork {
     /// Over one connection for each hundred, to one session.
     REQUESTS(500, 5_000) {

@@ -17,8 +17,9 @@ import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Prints the table "Cost as work grows" of docs/benchmarks.md: `-Dcarrel.growth=all`, or rows such as `pages,nodes`.
-/// Each row has programs of its own, which have done its smallest work before they are measured.
+/// The scenario `growth`: prints the table "Cost as work grows" of docs/benchmarks.md. The parameter `growth` is `all`
+/// or a list of rows, such as `pages,nodes`. Each row starts its own processes and warms them up with its smallest
+/// workload before it measures them.
 @Needs({Needs.Thing.ROOT, Needs.Thing.PERL})
 @LongScenario("growth")
 class GrowthTest {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A real Keycloak, and a Carrel whose clock libfaketime puts wrong.
+/// The scenario `keycloak`: users sign in through a real Keycloak while libfaketime shifts the clock of Carrel.
 @LongScenario("keycloak")
 @Needs({Thing.ROOT, Thing.CHROMIUM})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -104,6 +104,6 @@ class KeycloakClockTest {
     @Test
     void when_it_is_5_minutes_off_people_read_both_times() throws Exception {
         assertThat(signIn(Duration.ofMinutes(5)).locator("#alert"))
-                .containsText(Pattern.compile("It is .+ at University, but .+ here"));
+                .containsText(Pattern.compile("the time is .+ at University but .+ on this server"));
     }
 }

@@ -203,7 +203,7 @@ class KeycloakTest {
     @Test
     void a_provider_that_is_down_is_named() {
         begin(page, "down", "/");
-        assertThat(page.locator("#alert")).containsText("Museum doesn't answer");
+        assertThat(page.locator("#alert")).containsText("Museum is not responding");
     }
 
     /// How soon after the news is told, not asserted.

@@ -24,14 +24,18 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Networks, programs, clocks and disks misbehave under three machines. After each fault all sessions are the same
-/// processes, answer through every gateway, and have their files. Runs with `-Dcarrel.faults=true`, and prints what
-/// users met meanwhile.
+/// The scenario `machine-faults`: the networks, processes, clocks and disks of three nodes fail. After each fault,
+/// every session must still be the same process, respond through every gateway, and have its files. The test prints
+/// the responses that users got during the fault. The parameter `seconds` limits the duration of each fault, and
+/// `rounds` is the number of kills.
 @LongScenario("machine-faults")
 @Needs({Thing.NAMESPACES, Thing.IPTABLES, Thing.FAKETIME, Thing.PERL, Thing.RSYNC})
 class MachineFaultsTest {
     /// of `u0`, `u1` and so on
     private static final List<Integer> MACHINES = List.of(1, 2, 3, 2, 2, 2, 2, 2, 2, 2, 2, 2);
+
+    /// Shortens the faults that would last longer.
+    private static final int MAX_FAULT_SECONDS = Integer.getInteger("carrel.seconds", Integer.MAX_VALUE);
 
     private final List<Desk> desks = new ArrayList<>();
     private final Random random = new Random(Long.getLong("carrel.seed", 1));
@@ -207,7 +211,8 @@ class MachineFaultsTest {
     private void endure(String fault, int seconds, List<Integer> gateways) throws Exception {
         Map<String, Integer> answers = new TreeMap<>();
         long changes = changesOfState();
-        for (Instant end = Instant.now().plusSeconds(seconds); Instant.now().isBefore(end); ) {
+        Instant end = Instant.now().plusSeconds(Math.min(seconds, MAX_FAULT_SECONDS));
+        while (Instant.now().isBefore(end)) {
             for (int gateway : gateways)
                 for (Desk desk : desks.subList(0, NUMBERS.size())) {
                     int status = ask(gateway, desk);

@@ -25,9 +25,9 @@ import org.carrel.support.Needs.Thing;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 
-/// One of three machines loses its power while users work there with their files in live Shiny pages, and returns
-/// after `-Dcarrel.away` minutes. `-Dcarrel.together` of the `-Dcarrel.users` click at the same time.
-/// `DeadMachineTest` and `HomesTest` are the short forms.
+/// The scenario `power-cut`: one of three nodes loses power while users work with their files in open Shiny pages, and
+/// returns after `away` minutes. The parameter `users` is the number of users, and `together` is how many of them
+/// click at the same time. `DeadMachineTest` and `HomesTest` are shorter versions of this test.
 @LongScenario("power-cut")
 @Needs({Thing.NAMESPACES, Thing.IPTABLES, Thing.R, Thing.RSYNC, Thing.CHROMIUM})
 class PowerCutTest {
@@ -109,7 +109,7 @@ class PowerCutTest {
     private void nothingSaysRunning(Page portal, Instant cut) throws Exception {
         assertThat(portal.locator(".session .chip")).hasText("Not responding");
         System.out.println("cut at " + cut + "; the open portal says so after " + millisSince(cut) + " ms");
-        softly.assertThat(portal.innerText("main")).doesNotContain("Running", "Resume", "1 open");
+        softly.assertThat(portal.innerText("main")).doesNotContain("Running", "Resume", "1 active");
         for (User user : users)
             user.page.getByText("Server not responding since").first().waitFor();
         System.out.println("all open pages say so after " + millisSince(cut) + " ms");

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// Builds that go an unusual way or pass a bound, against a repository on loopback.
+/// The scenario `published-packages`: builds that take an unusual path or exceed a limit. The package repository
+/// listens on the loopback interface.
 @Needs({Thing.ROOT, Thing.RMARKDOWN})
 @LongScenario("published-packages")
 class PublishedBuildsTest {

@@ -35,8 +35,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// What published apps promise to those who use them. In CI on one node with two open sessions; the long form has
-/// `-Dcarrel.nodes=3 -Dcarrel.sessions=20`.
+/// What users of published apps can rely on. The full tier uses one node with two open sessions. The scenario
+/// `published-in-use` uses three nodes and 20 sessions.
 @Tag("real")
 @Tag("slow")
 @Needs({Thing.ROOT, Thing.R, Thing.JUPYTER})

@@ -22,9 +22,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// Each kind of app is published to a Carrel that root has started, and opened in a browser: below a prefix, and on its
-/// own origin. `-Dcarrel.kinds=debian` takes those that Debian has all parts of. `all` also wants Quarto, and in
-/// `/opt/python/VERSION` a Python that has the other frameworks, with `-Dcarrel.python=VERSION`.
+/// The scenario `published-kinds`: each kind of app is published to a Carrel that runs as root, and is opened in a
+/// browser, both below a path prefix and on its own origin. By default, only the kinds that Debian has packages for
+/// are tested. `kinds=all python=VERSION` adds the others. For those, install Quarto, and install a Python with the
+/// other frameworks in `/opt/python/VERSION`.
 @Needs({Thing.ROOT, Thing.RMARKDOWN, Thing.CHROMIUM})
 @LongScenario("published-kinds")
 class PublishedKindsTest {
@@ -221,7 +222,9 @@ class PublishedKindsTest {
     }
 
     private static void showsMore(String mode, String entry, String file, String text) throws Exception {
-        assumeTrue(System.getProperty("carrel.kinds").equals("all"));
+        assumeTrue(
+                System.getProperty("carrel.kinds").equals("all"),
+                "needs kinds=all python=VERSION, Quarto, and a Python with the frameworks in /opt/python/VERSION");
         shows(mode, entry, "", Map.of(file, text));
     }
 

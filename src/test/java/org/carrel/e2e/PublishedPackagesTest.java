@@ -12,7 +12,8 @@ import org.carrel.support.Needs.Thing;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 
-/// Ten packages, one of them with C, are installed once for three machines. Prints how long each deploy took.
+/// The scenario `published-packages`: ten packages, one of them with C code, are installed once for three nodes. The
+/// test prints how long each deployment took.
 @Needs({Thing.ROOT, Thing.R})
 @LongScenario("published-packages")
 class PublishedPackagesTest {

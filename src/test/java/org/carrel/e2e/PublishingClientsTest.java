@@ -27,9 +27,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Real clients publish to three nodes, each request at another gateway. The scenario `publishing-clients` installs
-/// them, each
-/// in a folder of the directory `carrel.clients`, and runs this.
+/// The scenario `publishing-clients`: real clients publish to three nodes, and each request goes to a different
+/// gateway. The scenario installs each client in its own subdirectory of the parameter `clients`.
 @LongScenario("publishing-clients")
 @Needs({Thing.R, Thing.RSCONNECT, Thing.HAPROXY, Thing.CHROMIUM})
 class PublishingClientsTest {

@@ -13,8 +13,8 @@ import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `quarto publish connect` at three nodes, each request at another gateway. The scenario `publishing-clients` runs
-/// this.
+/// The scenario `publishing-clients`: `quarto publish connect` publishes to three nodes, and each request goes to a
+/// different gateway.
 @LongScenario("publishing-clients")
 @Needs(Thing.HAPROXY)
 class QuartoPublishTest {

@@ -15,8 +15,8 @@ import org.carrel.support.Needs.Thing;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 
-/// The animated picture in the README, of the real program: a slider moves, Carrel is killed with -9, the page goes on.
-/// Not a test; makes it by `mvn test -Dtest=SurvivalPicture -Dcarrel.picture=docs/images/survival.gif`.
+/// The scenario `survival-picture`: records the animation in the README from the real program. A slider moves, Carrel
+/// is killed with SIGKILL, and the page keeps working.
 @Needs({Thing.R, Thing.CHROMIUM})
 @LongScenario("survival-picture")
 class SurvivalPicture {

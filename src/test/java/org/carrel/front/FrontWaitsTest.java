@@ -22,9 +22,10 @@ import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// How long clients wait for an Rserve when three fronts lead to the same ones, beside one front that knows of all
-/// connections: the central queue. Both get the same clients at the same moments, each to Rserves of its own.
-/// `-Dcarrel.front.waits=600` measures for so many seconds; too long for every build, and short it says nothing.
+/// The scenario `rserve-queue`: compares how long clients wait at three fronts that share the same Rserve processes
+/// with how long they wait at a single front, which is a central queue. Both setups have their own Rserve processes
+/// and get the same clients at the same times. The parameter `front.waits` is the duration in seconds. The figures of
+/// a short run are not meaningful.
 @Needs(Needs.Thing.RSERVE)
 @LongScenario("rserve-queue")
 class FrontWaitsTest {
