@@ -169,5 +169,13 @@ scenario_package() { need_dist && script src/test/package/run "$CACHE/debian" ${
 # Run the commands of docs/guide/tutorial.md on a fresh Debian 12.
 scenario_tutorial() { need_dist && script src/test/package/tutorial "$CACHE/debian"; }
 
+# Record this commit's interfaces and stored state for the compatibility tests. Supply release=NAME.
+scenario_record_release() {
+    need_root
+    need_parameter release 'the name of the new directory in src/test/resources/compatibility'
+    "$ROOT/carrel" build
+    junit InterfacesTest,ServerInterfacesTest,StoredStateRecorder "from=$ROOT"
+}
+
 # Record the animation docs/images/survival.gif.
 scenario_survival_picture() { junit SurvivalPicture picture=docs/images/survival.gif; }

@@ -1,0 +1,152 @@
+package org.carrel.compatibility;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.carrel.api.Json;
+import org.carrel.cli.CarrelCommand;
+import org.carrel.cli.CommandEnvironment;
+import org.carrel.config.Configuration;
+import org.carrel.main.Main;
+import org.carrel.rest.ApiServer;
+import org.carrel.server.KindRegistry;
+
+/// The only class of this package that refers to the program's classes. If one of them moves or is renamed, follow it
+/// here. The recordings stay as they are.
+final class EntryPoints {
+    private static final String NODE_CALLS = "org.carrel.remote.NodeCalls";
+    private static final String POOL_MESSAGES = "org.carrel.remote.PoolWords";
+    private static final String POOL_RESPONSE = POOL_MESSAGES + "$Told";
+    private static final String JOIN_REQUEST = "org.carrel.door.JoinWords$Join";
+    private static final String JOIN_RESPONSE = "org.carrel.door.JoinWords$Joined";
+    private static final String STREAM_HEADER = "org.carrel.door.Preface$Words";
+    private static final String GOSSIP = "org.carrel.cluster.NodeGossip";
+    /// The constant with the key of each gossip entry, and the record that the entry holds.
+    private static final Map<String, String> GOSSIP_ENTRIES =
+            Map.of("ABOUT", "About", "LOAD", "Load", "SESSIONS", "Live", "GUESTS", "Beside");
+
+    /// A JSON document, described by the type that is written and the mapper that writes it.
+    record Message(Class<?> type, ObjectMapper mapper) {}
+
+    record Call(String path, List<String> callers, List<String> responders, Message request, Message response) {}
+
+    private EntryPoints() {}
+
+    /// Runs a command in this process. It sees no settings file, no saved token and no local server.
+    /// @param extra additional top-level commands, by name
+    /// @return the exit code
+    @SuppressWarnings("unchecked")
+    static int run(
+            Map<String, String> variables,
+            Path home,
+            PrintStream output,
+            Map<String, Supplier<Object>> extra,
+            String... arguments)
+            throws ReflectiveOperationException {
+        Method starting = Main.class.getDeclaredMethod("starting", Optional.class);
+        starting.setAccessible(true);
+        Map<String, Supplier<Object>> commands = new HashMap<>(extra);
+        commands.putAll((Map<String, Supplier<Object>>) starting.invoke(null, Optional.empty()));
+        CommandEnvironment environment = new CommandEnvironment(
+                output,
+                output,
+                variables,
+                home,
+                false,
+                InstantSource.fixed(Instant.EPOCH),
+                List::of,
+                _ -> Optional.empty(),
+                _ -> Optional.of("a password"));
+        return CarrelCommand.execute(environment, commands, arguments);
+    }
+
+    static JsonNode openApi() throws Exception {
+        try (ApiServer server = new ApiServer();
+                InputStream document = URI.create(server.url() + "/api/v1/openapi.json")
+                        .toURL()
+                        .openStream()) {
+            return new ObjectMapper().readTree(document);
+        }
+    }
+
+    /// The errors and warnings that reading a settings file produces.
+    static List<String> settingsProblems(Path file) {
+        return Configuration.here(Optional.of(file), Map.of(), new KindRegistry(false).traits())
+                .load()
+                .report()
+                .findings()
+                .stream()
+                .map(finding -> finding.what())
+                .toList();
+    }
+
+    static List<Call> nodeCalls() throws ReflectiveOperationException {
+        Method all = Class.forName(NODE_CALLS).getDeclaredMethod("all");
+        all.setAccessible(true);
+        List<Call> calls = new ArrayList<>();
+        for (Object call : (Collection<?>) all.invoke(null)) {
+            String path = (String) component(call, "path");
+            // The pool call declares a plain JSON tree as its response, and fills the tree with its own mapper.
+            Message response = path.equals("/v1/pools")
+                    ? new Message(
+                            Class.forName(POOL_RESPONSE), (ObjectMapper) constant(Class.forName(POOL_MESSAGES), "JSON"))
+                    : message((Class<?>) component(call, "answer"));
+            calls.add(new Call(
+                    path,
+                    roles(component(call, "asks")),
+                    roles(component(call, "answers")),
+                    message((Class<?>) component(call, "question")),
+                    response));
+        }
+        return calls;
+    }
+
+    /// The JSON that nodes exchange outside of calls, by the name under which it is recorded.
+    static Map<String, Message> otherNodeMessages() throws ReflectiveOperationException {
+        Map<String, Message> messages = new HashMap<>();
+        messages.put("join request", message(Class.forName(JOIN_REQUEST)));
+        messages.put("join response", message(Class.forName(JOIN_RESPONSE)));
+        messages.put("session stream header", message(Class.forName(STREAM_HEADER)));
+        for (Map.Entry<String, String> entry : GOSSIP_ENTRIES.entrySet())
+            messages.put(
+                    "gossip " + constant(Class.forName(GOSSIP), entry.getKey()),
+                    message(Class.forName(GOSSIP + "$" + entry.getValue())));
+        return messages;
+    }
+
+    private static Message message(Class<?> type) throws ReflectiveOperationException {
+        return new Message(type, (ObjectMapper) constant(Json.class, "LENIENT"));
+    }
+
+    private static List<String> roles(Object roles) {
+        return ((Collection<?>) roles)
+                .stream().map(role -> role.toString().toLowerCase(Locale.ROOT)).toList();
+    }
+
+    private static Object constant(Class<?> owner, String name) throws ReflectiveOperationException {
+        Field field = owner.getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(null);
+    }
+
+    private static Object component(Object record, String name) throws ReflectiveOperationException {
+        Method accessor = record.getClass().getDeclaredMethod(name);
+        accessor.setAccessible(true);
+        return accessor.invoke(record);
+    }
+}
