@@ -9,6 +9,7 @@ default|r-cran-irkernel|has_r_package IRkernel|the R kernel for Jupyter
 default|r-cran-rserve|has_r_package Rserve|Rserve
 default|jupyter-notebook|test -x /usr/bin/jupyter-notebook|Jupyter notebooks
 default|chromium|have chromium|browser tests
+default|chromium-headless-shell|have chromium-headless-shell|browser tests that open many pages
 default|bubblewrap|have bwrap|session isolation
 default|rsync|have rsync|replicas of home directories
 default|curl|have curl|requests made as other users

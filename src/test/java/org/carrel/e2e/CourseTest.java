@@ -56,7 +56,7 @@ class CourseTest {
                 StandardOpenOption.APPEND);
         carrel.startAgain();
         playwright = Chromium.playwright();
-        page = Chromium.launch(playwright)
+        page = Chromium.launchShell(playwright)
                 .newPage(new Browser.NewPageOptions().setLocale("en").setTimezoneId("Europe/Paris"));
         page.onPageError(errors::add);
         page.onConsoleMessage(said -> {

@@ -34,7 +34,7 @@ class DeadMachineTest {
     void its_user_is_at_work_again_by_one_click_and_forget_takes_what_was_there_off_the_list() throws Exception {
         try (RunningCarrel carrel = RunningCarrel.demoAt(DemoNodesTest.threePorts(26_080), "--nodes", "2");
                 Playwright playwright = Chromium.playwright();
-                Browser browser = Chromium.launch(playwright);
+                Browser browser = Chromium.launchShell(playwright);
                 BrowserContext context = browser.newContext(new Browser.NewContextOptions().setLocale("en"))) {
             RunningCarrel.await(
                     "both nodes are up", () -> "up".equals(carrel.nodeStates().get("n2")));

@@ -60,7 +60,7 @@ class FromShinyProxyTest {
         engine.load(root, IMAGE, "ENV PATH=/bin");
         carrel = RunningCarrel.upBy(this::imported);
         playwright = Chromium.playwright();
-        browser = Chromium.launch(playwright);
+        browser = Chromium.launchShell(playwright);
     }
 
     /// Three things of the demo are this test's own: the port, the passwords and where the engine is.

@@ -40,7 +40,7 @@ class LimitsInBrowserTest {
     @BeforeAll
     static void open() throws Exception {
         playwright = Chromium.playwright();
-        browser = Chromium.launch(playwright);
+        browser = Chromium.launchShell(playwright);
         carrel = RunningCarrel.prepared("groups: {admin: {per-user: 1}}\nnode: {capacity: {gpus: 1}}\n");
         offer("desk", "title: Desk, sessions: 2");
         offer("lab", "title: Lab, choices: {size: {options: {small: , large: {title: With a GPU, gpus: 1}}}}");

@@ -26,7 +26,7 @@ final class NetworkBlip {
         int seconds = Integer.parseInt(arguments[0]);
         try (RunningCarrel carrel = RunningCarrel.demo();
                 Playwright playwright = Chromium.playwright();
-                Browser browser = Chromium.launch(playwright);
+                Browser browser = Chromium.launchShell(playwright);
                 Page page = browser.newPage()) {
             page.setDefaultTimeout(SLOW);
             TestApp.drop(carrel, "link/desk");

@@ -35,7 +35,7 @@ class NotebookPageTest {
     void output_of_a_running_cell_arrives_after_carrel_was_killed() throws Exception {
         try (RunningCarrel carrel = RunningCarrel.demo();
                 Playwright playwright = Chromium.playwright();
-                Browser browser = Chromium.launch(playwright);
+                Browser browser = Chromium.launchShell(playwright);
                 Page page = browser.newPage()) {
             page.setDefaultTimeout(SLOW);
             JsonNode session = carrel.start("ada", "notebook", "default");

@@ -58,7 +58,7 @@ class PublishedPageTest {
                 Playwright playwright = Chromium.playwright()) {
             PlaywrightAssertions.setDefaultAssertionTimeout(START_MS);
             carrel = started;
-            browser = Chromium.launch(playwright);
+            browser = Chromium.launchShell(playwright);
             ada = signedIn("ada", "en");
             makeKey();
             upload();

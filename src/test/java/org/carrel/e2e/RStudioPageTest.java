@@ -70,7 +70,7 @@ class RStudioPageTest {
         carrel = RunningCarrel.up("apps:\n  rstudio: {kind: web, command: [%s, -Xmx64m, -cp, %s, %s, \"{port}\"]}\n"
                 .formatted(java, program, RStudioDouble.class.getName()));
         playwright = Chromium.playwright();
-        browser = Chromium.launch(playwright);
+        browser = Chromium.launchShell(playwright);
     }
 
     @AfterAll

@@ -159,7 +159,7 @@ class RStudioTest {
     void one_sign_in_leads_into_the_ide_and_its_own_sign_out_is_ours() throws Exception {
         RunningCarrel one = nodes.getFirst();
         try (Playwright playwright = Chromium.playwright();
-                Browser browser = Chromium.launch(playwright);
+                Browser browser = Chromium.launchShell(playwright);
                 Page page = browser.newPage()) {
             page.setDefaultTimeout(SLOW);
             Visit.signIn(page, one, "ada");

@@ -41,7 +41,7 @@ class TabsTest {
     void open() throws Exception {
         carrel = RunningCarrel.demo();
         playwright = Chromium.playwright();
-        browser = Chromium.launch(playwright);
+        browser = Chromium.launchShell(playwright);
     }
 
     @AfterAll

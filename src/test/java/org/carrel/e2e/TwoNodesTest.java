@@ -273,7 +273,7 @@ class TwoNodesTest {
         JsonNode session = two.startAt("n2", "ada", "desk", "default");
         seenAtOne("ada", session.get("id").asText());
         try (Playwright playwright = Chromium.playwright();
-                Browser browser = Chromium.launch(playwright);
+                Browser browser = Chromium.launchShell(playwright);
                 BrowserContext context = browser.newContext(new Browser.NewContextOptions().setLocale("en"))) {
             Page page = context.newPage();
             page.navigate(one.portal() + "/");

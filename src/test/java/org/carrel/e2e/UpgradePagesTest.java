@@ -37,7 +37,7 @@ class UpgradePagesTest {
     void pages_go_on_through_upgrades() throws Exception {
         try (RunningCarrel carrel = RunningCarrel.demo();
                 Playwright playwright = Chromium.playwright();
-                Browser browser = Chromium.launch(playwright);
+                Browser browser = Chromium.launchShell(playwright);
                 BrowserContext context = browser.newContext()) {
             context.setDefaultTimeout(SLOW);
             Map<String, Long> processes = new HashMap<>();

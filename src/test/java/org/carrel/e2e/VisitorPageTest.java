@@ -66,7 +66,7 @@ class VisitorPageTest {
         });
         site.start();
         playwright = Chromium.playwright();
-        browser = Chromium.launch(playwright);
+        browser = Chromium.launchShell(playwright);
     }
 
     /// Until it is there the app loads.

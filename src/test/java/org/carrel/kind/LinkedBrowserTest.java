@@ -55,7 +55,7 @@ class LinkedBrowserTest {
     @BeforeAll
     void openBrowser() {
         playwright = Chromium.playwright();
-        browser = Chromium.launch(playwright);
+        browser = Chromium.launchShell(playwright);
     }
 
     @AfterAll

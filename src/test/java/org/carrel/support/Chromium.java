@@ -17,6 +17,7 @@ import java.util.Map;
 /// The machine's own Chromium; Playwright downloads nothing.
 public final class Chromium {
     private static final Path PROGRAM = Path.of("/usr/bin/chromium");
+    private static final Path HEADLESS_SHELL = Path.of("/usr/bin/chromium-headless-shell");
     /// for what a page must show, as Playwright has it for what is done there
     private static final int PATIENCE_MS = 30_000;
 
@@ -49,11 +50,22 @@ public final class Chromium {
                 new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
     }
 
+    /// The whole browser. Use it for sign-in, cookies, TLS and HTTP/2, where the browser's own policies matter.
     public static Browser launch(Playwright playwright) {
+        return launch(playwright, PROGRAM);
+    }
+
+    /// Chromium's headless shell: the same rendering engine and network stack without the browser's user interface,
+    /// for less than half of the CPU. Where the shell is not installed, this is the whole browser.
+    public static Browser launchShell(Playwright playwright) {
+        return launch(playwright, Files.exists(HEADLESS_SHELL) ? HEADLESS_SHELL : PROGRAM);
+    }
+
+    private static Browser launch(Playwright playwright, Path program) {
         return playwright
                 .chromium()
                 .launch(new BrowserType.LaunchOptions()
-                        .setExecutablePath(PROGRAM)
+                        .setExecutablePath(program)
                         .setArgs(FLAGS));
     }
 

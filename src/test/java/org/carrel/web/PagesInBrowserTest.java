@@ -96,7 +96,7 @@ class PagesInBrowserTest {
     @BeforeAll
     void openBrowser() {
         playwright = Chromium.playwright();
-        browser = Chromium.launch(playwright);
+        browser = Chromium.launchShell(playwright);
     }
 
     @AfterAll
