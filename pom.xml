@@ -33,7 +33,9 @@
     <format.files>target/format-checked src/main/java src/test/java</format.files>
     <!-- most of what tests run, they run a few times: ten times the usual calls before the better compiler begins -->
     <late.c2>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</late.c2>
-    <test.jvms>3</test.jvms>
+    <!-- Every buffer is checked for leaks. With -Dleak.records=4, a leak report also shows where it was used. -->
+    <leak.records>0</leak.records>
+    <test.jvms>4</test.jvms>
     <!-- A tag expression that selects the tests; src/test/runner/run.sh has one for each tier. -->
     <surefire.tags>!long</surefire.tags>
   </properties>
@@ -194,11 +196,11 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
         <configuration>
-          <argLine>-Dio.netty.leakDetection.level=paranoid --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseParallelGC -Xmx1g ${late.c2}</argLine>
-          <!-- most tests wait for real programs and compute little; so three classes run at once, each in a JVM -->
+          <argLine>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=${leak.records} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseParallelGC -Xmx1g ${late.c2}</argLine>
+          <!-- Most tests wait for other programs, so several classes run at once, each in its own JVM. -->
           <forkCount>${test.jvms}</forkCount>
-          <!-- the same on every machine; by its names, no long class comes last, which would run alone -->
-          <runOrder>reversealphabetical</runOrder>
+          <!-- The same order on every machine. Classes that mostly wait come early, and the simulator keeps both cores busy at the end. -->
+          <runOrder>alphabetical</runOrder>
           <groups>${surefire.tags}</groups>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
