@@ -54,7 +54,7 @@ final class LedgerCommand implements Callable<Integer> {
     @Option(
             names = "--from",
             paramLabel = "DAY",
-            description = "First day of the report (default: the first day of the month given by --to).")
+            description = "First day of the report (default: the first day of the month that contains the --to date).")
     Optional<String> from = Optional.empty();
 
     @Option(names = "--to", paramLabel = "DAY", description = "Last day to include in the report (default: today).")

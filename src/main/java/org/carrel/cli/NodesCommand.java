@@ -22,8 +22,7 @@ import picocli.CommandLine.Option;
         description = {
             "List the nodes of the cluster.",
             "The list shows the cluster as seen by the node that handles the request.",
-            "For Ansible, --ansible prints a static inventory, and --list and --host provide"
-                    + " a dynamic inventory. Use this two-line script as the dynamic inventory:",
+            "For Ansible, use --ansible to print a static inventory. The options --list and --host" + " provide a dynamic inventory, which Ansible can read through this two-line script:",
             "  #!/bin/sh",
             "  exec carrel nodes \"$@\""
         },

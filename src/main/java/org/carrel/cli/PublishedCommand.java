@@ -261,17 +261,17 @@ final class PublishedCommand implements Callable<Integer> {
                 names = "--group",
                 paramLabel = "GROUP",
                 split = ",",
-                description = "Change access for the members of this group.")
+                description = "Give or remove access for the members of this group.")
         List<String> groups = new ArrayList<>();
 
-        @Option(names = "--everybody", description = "Change access for all signed-in users.")
+        @Option(names = "--everybody", description = "Give or remove access for all signed-in users.")
         boolean everybody;
 
         @Option(
                 names = "--owner",
                 paramLabel = "USER",
                 split = ",",
-                description = "Change whether this user is an owner. Owners can deploy and modify the app.")
+                description = "Add or remove this user as an owner of the app. Owners can deploy and modify the app.")
         List<String> owners = new ArrayList<>();
 
         Permit(CommandEnvironment environment) {
@@ -303,8 +303,7 @@ final class PublishedCommand implements Callable<Integer> {
             lines.add("Owners:  " + String.join(", ", now.permissions().owners()));
             lines.add("Open to: " + audience(now.permissions()));
             if (now.heldBack())
-                lines.add("Other users cannot open this app until an administrator trusts it,"
-                        + " because apps on this server share the portal's web origin.");
+                lines.add("Other users cannot open this app until an administrator trusts it. Approval is required" + " because apps on this server share the portal's web origin (host name and port).");
             return lines;
         }
     }

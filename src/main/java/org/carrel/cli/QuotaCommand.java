@@ -25,8 +25,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "quota",
         description = {
-            "Show your session limits and the time you have left this week.",
-            "Administrators can also see the quotas of other users and grant temporary increases."
+            "Show your session limits and how much session time you have left this week.",
+            "Administrators can also see the quotas of other users and raise a" + " quota temporarily. Such an increase is called a grant."
         },
         footer = {
             "",
@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
             "  carrel quota --all                        show all; users at a limit first",
             "  carrel quota grant ada +10h --expires 7d  add 10 hours a week, for 7 days",
             "  carrel quota grant ada +2                 allow 2 more sessions at a time",
-            "  carrel quota end ada 1f00ba4d             end a grant early"
+            "  carrel quota end ada 1f00ba4d             end a temporary increase early"
         })
 final class QuotaCommand implements Callable<Integer> {
     private static final Pattern MORE = Pattern.compile("\\+(\\d{1,4})([mhd]?)");
@@ -50,18 +50,18 @@ final class QuotaCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "[USER | grant USER +TIME|+SESSIONS | end USER GRANT]",
             arity = "0..4",
-            description = "The user to show, or the grant to add or end. Without arguments, show your own quota.")
+            description = "A user name shows that user's quota. `grant` adds a temporary quota" + " increase, and `end` removes one. Without arguments, show your own quota.")
     List<String> words = List.of();
 
     @Option(
             names = "--all",
-            description = "Show all users who have a session or a grant, or who have used time this week.")
+            description = "Show all users who have a session, have a temporary quota" + " increase, or have used session time this week.")
     boolean all;
 
     @Option(
             names = "--expires",
             paramLabel = "TIME",
-            description = "How long the grant lasts, such as 12h or 7d (default: 7d).")
+            description = "How long the quota increase lasts, such as 12h or 7d (default: 7d).")
     Optional<String> expires = Optional.empty();
 
     QuotaCommand(CommandEnvironment environment) {
@@ -98,8 +98,7 @@ final class QuotaCommand implements Callable<Integer> {
         if (!text.matches("[a-z0-9]{1,16}"))
             throw new Failure(
                     Exit.USAGE,
-                    "\"" + Formatting.clean(text)
-                            + "\" is not a valid grant ID. To list a user's grants, run: carrel quota USER");
+                    "\"" + Formatting.clean(text) + "\" is not a valid grant ID. To list a user's grants (temporary" + " quota increases) with their IDs, run: carrel quota USER");
         return text;
     }
 
@@ -111,8 +110,7 @@ final class QuotaCommand implements Callable<Integer> {
             if (!more.matches())
                 throw new Failure(
                         Exit.USAGE,
-                        "\"" + Formatting.clean(word)
-                                + "\" is not a valid amount. Use a value such as +10h for time or +2 for sessions.");
+                        "\"" + Formatting.clean(word) + "\" is not a valid amount. Use a value such as +10h (10 more" + " hours a week) or +2 (2 more sessions at a time).");
             int number = Integer.parseInt(more.group(1));
             switch (more.group(2)) {
                 case "m" -> seconds += Duration.ofMinutes(number).toSeconds();

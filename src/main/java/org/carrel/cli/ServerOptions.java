@@ -40,8 +40,7 @@ final class ServerOptions {
     @Option(
             names = "--ca",
             paramLabel = "FILE",
-            description = "PEM file of CA certificates to trust instead of the system's, or Carrel's own certificate"
-                    + " if it is self-signed (default: CARREL_CA if set, otherwise ~/.config/carrel/ca.pem).")
+            description = "PEM file with the CA certificates to trust instead of the system's CA" + " certificates. If Carrel's certificate is self-signed, specify that" + " certificate (default: CARREL_CA if set, otherwise ~/.config/carrel/ca.pem).")
     Optional<Path> authorities = Optional.empty();
 
     /// where the token stands that was sent

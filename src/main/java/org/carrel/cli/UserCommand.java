@@ -151,9 +151,7 @@ final class UserCommand implements Runnable {
                 environment.out().println(made.link());
                 environment
                         .err()
-                        .println(what + ". Send this link to " + made.user().user()
-                                + " to set a password. The link expires at " + made.expires()
-                                + ". Anyone who has the link can sign in as this user.");
+                        .println(what + ". Send this link to " + made.user().user() + " so that they can set a password. The link expires at " + made.expires() + ". Anyone who has the link can sign in as this user.");
             }
         }
 
@@ -208,9 +206,8 @@ final class UserCommand implements Runnable {
     @Command(
             name = "invite",
             description = {
-                "Create a password reset link for a user, or a sign-up link for a class.",
-                "With --group, anyone who has the link can create an"
-                        + " account in that group until the group is full.",
+                "Create a password reset link for a user, or a sign-up link for a class of students.",
+                "With --group, anyone who has the link can create an account in that" + " group, until the group has as many members as --places allows.",
                 "With --group and --end, revoke all existing sign-up links for that group."
             },
             footer = {
@@ -375,7 +372,7 @@ final class UserCommand implements Runnable {
 
     @Command(
             name = "sign-out",
-            description = "Sign a user out of all browsers. The user's tokens and sessions are not affected.",
+            description = "Sign a user out of all browsers. The user's API" + " tokens and running app sessions are not affected.",
             footer = {"", "Example:", "  carrel user sign-out ada"})
     static final class SignOut extends ChangeOfOne {
         SignOut(CommandEnvironment environment) {
@@ -396,7 +393,7 @@ final class UserCommand implements Runnable {
 
     @Command(
             name = "disable",
-            description = "Disable a user immediately. The user's sessions keep running.",
+            description = "Disable a user immediately. The user's app sessions keep running.",
             footer = {"", "Example:", "  carrel user disable ada"})
     static final class Disable extends ChangeOfOne {
         Disable(CommandEnvironment environment) {
@@ -436,7 +433,7 @@ final class UserCommand implements Runnable {
             name = "remove",
             description = {
                 "Remove users.",
-                "Their files are kept. If you later add a user with the same name, that user gets the files.",
+                "The files of a removed user are kept. If you later add a user" + " with the same name, the new user gets those files.",
                 "In scripts, --yes is required."
             },
             footer = {"", "Example:", "  carrel user remove ada"})

@@ -223,7 +223,7 @@ public final class CheckCommand implements Callable<Integer> {
 
     private static Optional<String> closed(Path path, String lacks) {
         return Optional.of(
-                path + " is not accessible to the users that sessions run as; run: chmod o+" + lacks + " " + path);
+                path + " is not accessible to the Linux accounts that run the sessions; run: chmod o+" + lacks + " " + path);
     }
 
     /// What isn't there is no matter of rights.

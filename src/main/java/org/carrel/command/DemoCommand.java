@@ -63,7 +63,7 @@ public final class DemoCommand implements Callable<Integer> {
             names = "--port",
             paramLabel = "PORT",
             defaultValue = "8080",
-            description = "Port to listen on, on localhost only (default: ${DEFAULT-VALUE}).")
+            description = "Port to listen on. The demo listens only on localhost (default: ${DEFAULT-VALUE}).")
     private int port;
 
     @Option(
@@ -116,8 +116,7 @@ public final class DemoCommand implements Callable<Integer> {
             paramLabel = "SECONDS",
             arity = "0..1",
             fallbackValue = "10",
-            description = "Kill Carrel with `kill -9` at this interval while you use it, and report"
-                    + " which sessions survived (default: ${FALLBACK-VALUE} seconds).")
+            description = "Test crash recovery: kill Carrel with SIGKILL at this interval, restart it, and" + " report which sessions survived (default: ${FALLBACK-VALUE} seconds).")
     private @Nullable Integer killUs;
 
     @Option(
@@ -380,8 +379,7 @@ public final class DemoCommand implements Callable<Integer> {
             int left = server.agent().stopAll(new End.Stopped("the end of the demo"), FAREWELL);
             others.end();
             if (left > 0)
-                System.out.println("carrel: " + left + " sessions are still running after " + FAREWELL.toSeconds()
-                        + " s; Carrel will adopt them the next time the demo starts");
+                System.out.println("carrel: " + left + " sessions are still running after " + FAREWELL.toSeconds() + " seconds; Carrel will take control of them again the next time the demo starts");
         }
     }
 }

@@ -32,7 +32,7 @@ final class ImportShinyProxyCommand implements Callable<Integer> {
             split = ",",
             description = {
                 "Also import the settings of this Spring profile. Can be repeated.",
-                "By default, the profiles that the file itself activates are imported."
+                "By default, the command imports the profiles that are activated in application.yml."
             })
     private Set<String> profiles = Set.of();
 

@@ -78,8 +78,7 @@ public final class InsideCommand implements Callable<Integer> {
 
     @Option(
             names = "--spot",
-            description = "Watch for EC2 spot interruption notices, and do not"
-                    + " assign the machine to a user after a notice arrives.")
+            description = "Watch for EC2 spot interruption notices. After a notice" + " arrives, the machine will not be assigned to a user.")
     private boolean isSpot;
 
     @Option(

@@ -63,8 +63,7 @@ final class KillUs {
                 Thread.currentThread().interrupt();
             }
         }));
-        System.out.println("carrel: Carrel will be killed with -9 every " + every.toSeconds()
-                + " s while you use it. The output of the restarted processes goes to " + log);
+        System.out.println("carrel: to test crash recovery, Carrel will be killed with SIGKILL and restarted every " + every.toSeconds() + " seconds while you use it. The output of the restarted processes goes to " + log);
         Process demo = start(Redirect.INHERIT);
         try {
             awaitReady(demo, "see the messages above");
@@ -122,7 +121,7 @@ final class KillUs {
             if (!demo.isAlive())
                 throw new StartException("the demo exited with status " + demo.exitValue() + "; " + hint);
             if (System.nanoTime() > deadline)
-                throw new StartException("the demo was not ready after " + START_PATIENCE.toSeconds() + " s; " + hint);
+                throw new StartException("the demo was not ready after " + START_PATIENCE.toSeconds() + " seconds; " + hint);
             TimeUnit.MILLISECONDS.sleep(20);
         }
     }

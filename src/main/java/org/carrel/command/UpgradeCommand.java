@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "upgrade",
         description = {
-            "Replace the running Carrel with this version, without disconnecting users.",
+            "Replace the running Carrel process with this version, without disconnecting users.",
             "The old process hands over its ports and connections, finishes the requests in"
                     + " progress, and exits. If the new process cannot start, the old process keeps running."
         },
@@ -40,13 +40,13 @@ public final class UpgradeCommand implements Callable<Integer> {
     private static final int LAST_LINES = 40;
     private static final Path SETSID = Path.of("/usr/bin/setsid");
 
-    @Option(names = "--config", paramLabel = "FILE", description = "Settings file of the running Carrel.")
+    @Option(names = "--config", paramLabel = "FILE", description = "Settings file of the running Carrel server.")
     private @Nullable Path config;
 
     @Option(
             names = "--state",
             paramLabel = "DIR",
-            description = "State directory of the running Carrel or demo. Use this option instead of --config.")
+            description = "State directory of the running Carrel server or demo. Use this option instead of --config.")
     private @Nullable Path state;
 
     @Override

@@ -341,9 +341,9 @@ class CommandsTest {
         environment.put("CARREL_TOKEN", tokenOf("root", Scope.ADMIN));
         assertThat(run("pool", "resize", "rstudio", "--min-free", "3", "--max", "5"))
                 .isZero();
-        assertThat(output()).contains("rstudio now keeps 3 free and has a maximum of 5 machines.");
+        assertThat(output()).contains("rstudio now keeps 3 free machines ready and has a maximum of 5 machines.");
         assertThat(run("pool", "resize", "rstudio", "--max", "6")).isZero();
-        assertThat(output()).contains("rstudio now keeps 3 free and has a maximum of 6 machines.");
+        assertThat(output()).contains("rstudio now keeps 3 free machines ready and has a maximum of 6 machines.");
         assertThat(run("pool", "resize", "rstudio", "--min-free", "9")).isEqualTo(2);
         assertThat(errors()).contains("min-free must be between 0 and 6, not 9");
         assertThat(run("pool", "resize", "rstudio")).isEqualTo(2);

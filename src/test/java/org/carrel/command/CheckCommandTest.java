@@ -151,7 +151,7 @@ class CheckCommandTest {
         Files.setAttribute(app, "unix:mode", 0700);
         assertThat(check("log: plain\n"))
                 .contains("apps.mine cannot be started on this node: ")
-                .contains("is not accessible to the users that sessions run as; run: chmod o+rX " + app);
+                .contains("is not accessible to the Linux accounts that run the sessions; run: chmod o+rX " + app);
         Files.setAttribute(app, "unix:mode", 0755);
         assertThat(check("log: plain\n")).doesNotContain("apps.mine cannot");
     }

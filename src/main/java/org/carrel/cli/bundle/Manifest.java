@@ -29,8 +29,7 @@ record Manifest(JsonNode json) {
     static Manifest read(Path file) throws IOException, UnpublishableException {
         Manifest manifest = new Manifest(tree(file));
         if (manifest.mode().isEmpty())
-            throw new UnpublishableException(file + " is not a publishing manifest, because it has no metadata.appmode"
-                    + " field. Rename the file; publishing reserves the name manifest.json.");
+            throw new UnpublishableException(file + " is not a publishing manifest, because it has no metadata.appmode field. Rename the" + " file, because the name manifest.json is reserved for the publishing manifest.");
         return manifest;
     }
 
@@ -102,7 +101,7 @@ record Manifest(JsonNode json) {
         String requirements = json.at("/python/package_manager/package_file").asText("");
         if (files.has(requirements)) said.add(lines(files.file(requirements)) + " for Python, from " + requirements);
         if (said.isEmpty() && mode.filter(it -> it != BundleKind.STATIC).isPresent())
-            said.add("those installed on the server, because the app has no "
+            said.add("only the packages installed on the server, because the app has no "
                     + (mode.get().needsPython() ? REQUIREMENTS : R_LOCK));
         return said;
     }

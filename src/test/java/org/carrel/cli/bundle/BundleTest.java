@@ -144,7 +144,7 @@ class BundleTest {
     void lock_files_name_the_packages_and_else_the_machine_does() throws Exception {
         write("app.R", "");
         assertThat(Bundle.of(app, NONE).contents().packages())
-                .containsExactly("those installed on the server, because the app has no renv.lock");
+                .containsExactly("only the packages installed on the server, because the app has no renv.lock");
         write("renv.lock", "{\"R\": {\"Version\": \"4.2.2\"}, \"Packages\": {\"shiny\": {}, \"R6\": {}}}");
         assertThat(Bundle.of(app, NONE).contents().packages()).containsExactly("2 for R, from renv.lock");
         assertThat(manifest(NONE).path("platform").asText()).isEqualTo("4.2.2");
