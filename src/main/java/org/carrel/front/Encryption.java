@@ -57,7 +57,7 @@ final class Encryption {
         } catch (IOException | RuntimeException unusable) {
             refused = now;
             log.error(
-                    "could not reload TCP front certificates, keeping the current ones why=\"{}\"",
+                    "could not reload the certificates for the TCP ports of" + " services, so the current certificates stay in use why=\"{}\"",
                     unusable.getMessage());
         }
     }

@@ -13,7 +13,7 @@ public enum Ended {
     /// its copy takes nobody any more
     STOPPED("the service replica was stopped"),
     /// from an address that may not
-    ADDRESS("the client's address is not in the allow setting"),
+    ADDRESS("the client's address is not listed in the setting `allow`"),
     /// it spoke no TLS, showed a certificate that nobody vouches for, or took too long
     HANDSHAKE("the TLS handshake failed"),
     /// no token in time, or none that holds, or of somebody who isn't named

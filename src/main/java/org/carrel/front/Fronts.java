@@ -190,7 +190,7 @@ public final class Fronts implements Tunnels, AutoCloseable {
                 try {
                     look();
                 } catch (RuntimeException broken) {
-                    log.error("could not update TCP fronts", broken);
+                    log.error("could not update the TCP listeners of services", broken);
                 }
             }
         } catch (InterruptedException closing) {
@@ -239,8 +239,7 @@ public final class Fronts implements Tunnels, AutoCloseable {
             String said = String.valueOf(taken.getMessage());
             if (!said.equals(troubles.put(wanted, said)))
                 log.error(
-                        "could not open TCP front app={} cause=\"{}\""
-                                + " next=\"free the port, or configure a different port\"",
+                        "could not open the service's TCP port app={} cause=\"{}\"" + " next=\"free the port, or configure a different port\"",
                         wanted.app(),
                         said);
         }
@@ -270,7 +269,7 @@ public final class Fronts implements Tunnels, AutoCloseable {
         if (rules.isEmpty() || front == null) return;
         Supplier<ServerKey> certificate = locks.certificate()
                 .orElseThrow(() -> new IOException(
-                        "tls-port requires a certificate; add tls: {certificate: …, key: …} to the settings file"));
+                        "the setting tls-port requires a certificate; add tls:" + " {certificate: …, key: …} to the settings file"));
         Loops with = loops.orElseGet(this::start);
         Encryption encryption =
                 new Encryption(certificate, rules.get().clients().map(Path::of));

@@ -32,7 +32,7 @@ public record GatewaySettings(
         require(
                 eventLoops >= 1 && eventLoops <= 64,
                 "the number of event loops must be from 1 to 64, not " + eventLoops);
-        require(!drainDeadline.isNegative(), "the drain deadline must not be negative");
+        require(!drainDeadline.isNegative(), "the timeout for draining connections must not be negative");
         listen = List.copyOf(listen);
         trustedProxies = List.copyOf(trustedProxies);
     }

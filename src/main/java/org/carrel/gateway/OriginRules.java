@@ -19,7 +19,7 @@ final class OriginRules {
         if (!request.upgrade().isEmpty()) {
             if (given == 1 && !own) return Optional.of("cross-origin upgrade requests are not allowed");
             if (given == 0 && proof == Proof.COOKIE)
-                return Optional.of("an upgrade request that uses a cookie must have an Origin header");
+                return Optional.of("an HTTP upgrade request that uses a cookie must have an Origin header");
             return Optional.empty();
         }
         if (proof != Proof.COOKIE || isSafe(request)) return Optional.empty();

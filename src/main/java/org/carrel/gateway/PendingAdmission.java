@@ -59,7 +59,7 @@ final class PendingAdmission implements Exchange {
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException broken) {
-            log.error("could not check access to session session={} request={}", key.session(), to.id(), broken);
+            log.error("could not check whether the user may access the session session={} request={}", key.session(), to.id(), broken);
             loop.run(this::broke);
         } finally {
             parts.pageSlots.release();
@@ -81,7 +81,7 @@ final class PendingAdmission implements Exchange {
         } catch (IOException gone) {
             open.lease().close();
             log.warn(
-                    "could not locate session socket session={} cause=\"{}\"",
+                    "could not find the session's socket session={} cause=\"{}\"",
                     to.place().id(),
                     gone.toString());
             failed(new Hindrance.Silent(false, "the session's socket no longer exists"));

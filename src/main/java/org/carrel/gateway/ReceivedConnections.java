@@ -89,8 +89,7 @@ final class ReceivedConnections {
                 open.lease().close();
             } else
                 log.info(
-                        "closed connection from the old process, access is no"
-                                + " longer allowed session={} user={} proved={} verdict={}",
+                        "closed a connection that the old Carrel process handed over, because the" + " user no longer has access session={} user={} proved={} verdict={}",
                         holder.sessionId(),
                         holder.principal().user(),
                         known.isPresent(),
@@ -98,7 +97,7 @@ final class ReceivedConnections {
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         } catch (IOException | RuntimeException broken) {
-            log.warn("could not take over connection from the old process", broken);
+            log.warn("could not take over a connection from the old Carrel process", broken);
         }
         handedConnection.drop();
     }

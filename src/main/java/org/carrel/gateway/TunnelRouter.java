@@ -32,9 +32,9 @@ final class TunnelRouter {
         return switch (client.identifySoundly(request, Origin.PORTAL)) {
             case Identity.Known known -> proved(client, request, front, known);
             case Identity.Nobody() ->
-                refuse(client, request, 401, "a token is required; create a token with carrel token");
+                refuse(client, request, 401, "a token is required; create a token by running: carrel token");
             case Identity.Refused(int status, String why) ->
-                refuse(client, request, status, why + "; create a new token with carrel token");
+                refuse(client, request, status, why + "; create a new token by running: carrel token");
         };
     }
 
@@ -67,8 +67,7 @@ final class TunnelRouter {
         if (head.isEmpty())
             return new Decision.Reply(text(
                             426,
-                            "you have access to this service, but it requires a WebSocket connection;"
-                                    + " use carrel tunnel to make the service available on a local port")
+                            "you have access to this service, but it requires a WebSocket connection;" + " run `carrel tunnel` to make the service available on a local port")
                     .with("Upgrade", "websocket"));
         int port = ((InetSocketAddress) client.channel.remoteAddress()).getPort();
         Caller caller = new Caller(

@@ -150,7 +150,7 @@ final class HelloConnection {
                     .digest((key + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11").getBytes(StandardCharsets.US_ASCII));
             return Base64.getEncoder().encodeToString(digest);
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java has SHA-1", impossible);
+            throw new IllegalStateException("this JDK does not provide SHA-1", impossible);
         }
     }
 

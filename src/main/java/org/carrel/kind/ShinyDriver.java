@@ -135,8 +135,8 @@ public final class ShinyDriver implements KindDriver {
     @Override
     public Optional<String> obstacle(App app) {
         if (app.directory().isEmpty())
-            return Optional.of("path is missing; set it to the directory that contains app.R"
-                    + (app.isContained() ? ", or set kind: web if the app is inside the container image" : ""));
+            return Optional.of("the setting path is missing; set it to the directory that contains app.R"
+                    + (app.isContained() ? ", or set `kind: web` if the app is inside the container image" : ""));
         Path directory = Path.of(app.directory().get());
         if (!Files.isDirectory(directory)) return Optional.of("directory not found: " + directory);
         if (!Files.isReadable(directory) || !Files.isExecutable(directory)) return Optional.of(closed(directory));
@@ -153,7 +153,7 @@ public final class ShinyDriver implements KindDriver {
         for (Path file : found.files()) if (!Files.isReadable(file)) return Optional.of(closed(file));
         if (app.isContained()) return Optional.empty();
         if (app.start() == StartMode.FORK && !installedPrograms.has("perl"))
-            return Optional.of("start: fork requires Perl; install perl, or set start: ordinary");
+            return Optional.of("the setting `start: fork` requires Perl; install perl, or set `start: ordinary`");
         return installedPrograms
                 .shinyObstacle()
                 .or(() -> found.kind() == ShinyFiles.Kind.DOCUMENT

@@ -84,7 +84,7 @@ final class OriginHandoverPages {
             case Origin.OfService(var app) -> "service=" + app + "&host=" + head.host();
             case Origin.OfPortal _, Origin.BelowPortal _ ->
                 throw new IllegalArgumentException(
-                        "the target of a sign-in handover must be a session or a service, not the portal");
+                        "a user's sign-in can only be passed on to a session or a service, not to the portal");
         };
     }
 
@@ -216,7 +216,7 @@ final class OriginHandoverPages {
     Answer enter(Request request, Destination.BesideService place) throws InterruptedException {
         String copy = request.parameters().getOrDefault("copy", "");
         if (!SessionId.isWellFormed(copy))
-            return Problems.of(request.head(), 400, "the URL is incomplete: the copy parameter is missing or invalid");
+            return Problems.of(request.head(), 400, "the URL is incomplete: the parameter 'copy' is missing or invalid");
         Origin origin = new Origin.OfService(place.app());
         return enter(request, new SessionId(copy), origin, Addresses.BESIDE + "/web");
     }
@@ -261,7 +261,7 @@ final class OriginHandoverPages {
     }
 
     private Answer unreached(Request request, SessionId session, IOException silent, String web) {
-        LOG.warn("could not hand over sign-in to session session={} cause=\"{}\"", session, silent.getMessage());
+        LOG.warn("could not pass the user's sign-in on to the app session session={} cause=\"{}\"", session, silent.getMessage());
         Optional<Session> own = request.principal().flatMap(who -> means.own(session, who));
         if (own.isPresent() && means.isUnreachable(session))
             return PageWriter.redirect(

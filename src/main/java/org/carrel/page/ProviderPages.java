@@ -104,8 +104,7 @@ final class ProviderPages {
                         next,
                         provider,
                         "clocks",
-                        "The clocks do not match: the time is " + clocks.theirs() + " at " + provider.title() + " but "
-                                + clocks.ours() + " on this server; an administrator must correct the wrong clock",
+                        "The clocks do not match: the time is " + clocks.theirs() + " at " + provider.title() + " but " + clocks.ours() + " on this server; an administrator must correct whichever clock is wrong",
                         Optional.of(clocks));
             case Verdict.Refused _, Verdict.Vouched _ ->
                 again(

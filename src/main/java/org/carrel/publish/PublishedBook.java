@@ -59,7 +59,7 @@ public final class PublishedBook {
                 } catch (IOException broken) {
                     // the parser's own words may quote a secret
                     log.warn(
-                            "could not read the record of a published app, skipping the app file={} cause={}",
+                            "skipped a published app because its stored record could not be read file={} cause={}",
                             file,
                             broken.getClass().getSimpleName());
                 }

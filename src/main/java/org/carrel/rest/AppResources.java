@@ -43,7 +43,7 @@ final class AppResources {
     List<Route> routes() {
         return List.of(
                 Route.get(ApiWords.APPS, "listApps", "List the apps that you can start")
-                        .answers(200, new Shape.ListOf(AppInfo.class), "the apps, in catalog order")
+                        .answers(200, new Shape.ListOf(AppInfo.class), "the apps, in the same order as in the app catalog")
                         .by(this::list),
                 Route.get(ApiWords.APPS + "/{id}", "getApp", "Get an app")
                         .answers(200, new Shape.Record(AppInfo.class), "the app")
@@ -52,15 +52,15 @@ final class AppResources {
                 Route.get(
                                 ApiWords.APPS + "/{id}/choices",
                                 "getChoices",
-                                "List an app's start options and how soon a session would start with each option")
+                                "List an app's startup options, with an estimate for" + " each option of how soon a session would start")
                         .parameter(
                                 "chosen",
                                 Type.TEXT,
-                                "the options already selected for the app's other choices, such as size=large,r=4.5")
+                                "the startup options that are already selected, as" + " NAME=VALUE pairs such as size=large,r=4.5")
                         .answers(
                                 200,
                                 new Shape.ListOf(ChoiceInfo.class),
-                                "the app's choices, in the order of the settings file")
+                                "the app's startup options, in the order of the settings file")
                         .fails(404, "the app does not exist, or you do not have access to it")
                         .by(this::choices),
                 Route.get(ApiWords.APPS + "/{id}/logo", "getLogo", "Get an app's logo")

@@ -42,7 +42,7 @@ final class AuditResources {
                 .parameter(
                         "user",
                         Type.TEXT,
-                        "return only actions performed by this user, or performed on this user or their sessions")
+                        "return only actions that this user performed, and actions" + " that affected this user or this user's sessions")
                 .parameter(
                         "what",
                         Type.TEXT,

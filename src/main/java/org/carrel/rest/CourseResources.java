@@ -28,7 +28,7 @@ import org.carrel.rest.Route.Shape;
 /// Courses, for administrators and for whoever manages all their apps. For others they don't exist.
 final class CourseResources {
     private static final String ONE = ApiWords.COURSES + "/{id}";
-    private static final String NONE = "the course does not exist, or you do not manage its apps";
+    private static final String NONE = "the course does not exist, or you are not a manager of the apps that the course uses";
     private static final String FIXED =
             "the course is defined in the settings file, or this node does not have the gateway role";
 
@@ -49,7 +49,7 @@ final class CourseResources {
                 Route.get(
                                 ApiWords.COURSES,
                                 "listCourses",
-                                "List your courses and whether the cluster has enough capacity for them")
+                                "List your courses, and show whether the cluster has enough capacity for each course")
                         .answers(200, new Shape.ListOf(CourseInfo.class), "the courses, sorted by their next meeting")
                         .by(call -> ApiCall.json(
                                 200, new Items<>(mapper.infos(managed(call).toList())))),
@@ -67,7 +67,7 @@ final class CourseResources {
                         .answers(
                                 201,
                                 new Shape.Record(CourseInfo.class),
-                                "the course was created and reaches all nodes within seconds")
+                                "the course was created; all nodes receive the course within seconds")
                         .fails(409, "this node does not have the gateway role")
                         .by(call -> save(call, 201, UUID.randomUUID().toString())),
                 Route.post(ONE, "changeCourse", "Replace the schedule of a course")
@@ -84,7 +84,7 @@ final class CourseResources {
                 Route.get(
                                 ONE + "/attendance",
                                 "attendance",
-                                "Get the attendance and the failed sessions of a course meeting in the last month")
+                                "Show who attended a course meeting and which sessions" + " failed; the meeting must be within the last month")
                         .parameter(
                                 "week",
                                 Type.WHOLE_NUMBER,
@@ -106,8 +106,7 @@ final class CourseResources {
                 if (!own.contains(app))
                     throw call.refuse(
                             403,
-                            "you are not a manager of the app " + app
-                                    + "; ask an administrator to add you to the app's managers setting");
+                            "you are not a manager of the app " + app + "; ask an administrator to add you to the setting `managers` of that app");
             courses.book().put(changeable(call, course));
         } catch (IllegalArgumentException senseless) {
             throw call.refuse(400, String.valueOf(senseless.getMessage()));

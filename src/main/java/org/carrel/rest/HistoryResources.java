@@ -40,7 +40,7 @@ final class HistoryResources {
         return List.of(Route.get(
                         ApiWords.HISTORY,
                         "history",
-                        "List sessions that ended in the last month, most recently ended first")
+                        "List sessions that ended in the last month, starting with the most recent")
                 .parameter(
                         "user",
                         Type.TEXT,
@@ -50,8 +50,7 @@ final class HistoryResources {
                 .parameter(
                         "all",
                         Type.YES_OR_NO,
-                        "include the sessions of all users; allowed for"
-                                + " administrators, and for an app's managers if 'app' is set")
+                        "include the sessions of all users; administrators can always use this" + " parameter, and an app's managers can use it together with the 'app' parameter")
                 .parameter(
                         "most",
                         Type.WHOLE_NUMBER,

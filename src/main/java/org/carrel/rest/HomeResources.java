@@ -64,14 +64,14 @@ final class HomeResources {
     List<Route> routes() {
         Shape one = new Shape.Record(HomeInfo.class);
         return List.of(
-                Route.get(ApiWords.HOMES, "listHomes", "List the node that stores each user's home directory")
+                Route.get(ApiWords.HOMES, "listHomes", "List users' home directories and the nodes that store them")
                         .to(Access.ADMIN)
                         .answers(200, new Shape.ListOf(HomeInfo.class), "the home directories, sorted by user")
                         .by(this::list),
                 Route.get(
                                 ONE,
                                 "getHome",
-                                "Get the location of your home directory, or of any user's if you are an administrator")
+                                "Get the location of your home directory; administrators can get the location for any user")
                         .answers(200, one, "the location of the home directory")
                         .fails(
                                 404,
@@ -82,12 +82,12 @@ final class HomeResources {
                         .fails(
                                 404,
                                 "the user does not exist, or you asked about another user and are not an administrator")
-                        .fails(409, "the home directory has no replica, or its current node is still reachable")
+                        .fails(409, "the home directory has no replica, or the node that" + " stores the home directory is still reachable")
                         .by(this::restore),
                 Route.post(ONE + "/move", "moveHome", "Move a user's home directory to another node")
                         .to(Access.ADMIN)
                         .takes(HomeMoveRequest.class)
-                        .answers(202, one, "the move has started; get the home directory to check the progress")
+                        .answers(202, one, "the move has started; to check the progress, request the home directory's location")
                         .fails(404, "the node or the user does not exist")
                         .fails(409, "the home directory cannot be moved right now")
                         .fails(503, "the destination node is not responding")

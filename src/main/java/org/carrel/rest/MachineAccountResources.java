@@ -23,7 +23,7 @@ record MachineAccountResources(Views views, Nodes nodes) {
         return List.of(Route.get(
                         ALL,
                         "listMachineAccounts",
-                        "List the operating system account that a user's sessions would run as on each node")
+                        "Show, for each node, which operating system account would run a user's sessions")
                 .to(Access.ADMIN)
                 .answers(200, new Shape.ListOf(MachineAccountInfo.class), "one account for each node")
                 .fails(400, "the user name is invalid")

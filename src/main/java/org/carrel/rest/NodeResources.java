@@ -95,12 +95,11 @@ final class NodeResources {
                                 "Remove a permanently offline node from the cluster's node list")
                         .to(Access.ADMIN)
                         .takes(ForgetRequest.class)
-                        .answers(202, one, "the node, which all other nodes will remove from their lists shortly")
+                        .answers(202, one, "the removed node; the other nodes will update their node lists shortly")
                         .fails(404, "the node does not exist")
                         .fails(
                                 409,
-                                "the node is still reachable, or 'revoke' was"
-                                        + " requested and this node cannot revoke other nodes")
+                                "the node is still reachable, or the request sets 'revoke' but the" + " node that received the request cannot revoke other nodes")
                         .by(this::forget),
                 Route.get(ApiWords.TIMELINE, "timeline", "List recent node events, newest first")
                         .answers(200, new Shape.ListOf(HappenedInfo.class), "at most " + NodeTimeline.MOST + " events")
@@ -197,7 +196,7 @@ final class NodeResources {
                 throw apiCall.refuse(
                         404,
                         UnknownNames.noNode(views.current())
-                                + "; for a node that is no longer listed, use its ID from the log");
+                                + "; if the node is no longer listed, specify the node's ID, which you can find in the log");
             case ShutOuts.Answer.Impossible(var why) -> throw apiCall.refuse(409, why);
         };
     }

@@ -42,7 +42,7 @@ final class NoticeResources {
                         .answers(
                                 200,
                                 new Shape.Record(NoticeInfo.class),
-                                "the announcement, which all gateways show within seconds")
+                                "the new announcement; it appears on all gateways within seconds")
                         .fails(409, "this node does not have the gateway role")
                         .by(this::announce),
                 Route.delete(

@@ -51,7 +51,7 @@ final class OwnAccountResources {
                         .answers(
                                 204,
                                 new Shape.Nothing(),
-                                "your other browsers must sign in again; your tokens and sessions are not affected")
+                                "you are signed out in your other browsers; your" + " tokens and running app sessions are not affected")
                         .by(this::signOutElsewhere),
                 Route.post(ApiWords.OWN_PASSWORD, "changePassword", "Change your password")
                         .to(Access.PASSWORD)
@@ -59,8 +59,8 @@ final class OwnAccountResources {
                         .answers(
                                 204,
                                 new Shape.Nothing(),
-                                "the password was changed, and your other browsers are signed out")
-                        .fails(409, "your password is managed elsewhere; the 'detail' field says where")
+                                "the password was changed, and you are signed out in your other browsers")
+                        .fails(409, "your password is managed outside Carrel; the 'detail' field says where")
                         .fails(429, "too many password attempts; the Retry-After header says when to try again")
                         .by(this::changePassword));
     }
@@ -90,7 +90,7 @@ final class OwnAccountResources {
                 200,
                 confirmations
                         .give(apiCall.request())
-                        .orElseThrow(() -> apiCall.refuse(409, "this browser is signed out; sign in again")));
+                        .orElseThrow(() -> apiCall.refuse(409, "you are signed out in this browser; sign in again")));
     }
 
     private Answer signOutElsewhere(ApiCall apiCall) throws IOException {

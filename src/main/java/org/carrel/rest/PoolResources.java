@@ -47,13 +47,13 @@ final class PoolResources {
                 change(
                                 "resize",
                                 "resizePool",
-                                "Resize a pool; the new size applies until the size in the settings file changes")
+                                "Resize a pool; the new size overrides the settings" + " file until you change the size in that file")
                         .takes(PoolSizeRequest.class)
                         .by(this::resize),
                 change(
                                 "drain",
                                 "drainPool",
-                                "Drain a pool: stop assigning its machines, and terminate each machine once it is unused")
+                                "Drain a pool: stop assigning its machines to users," + " and terminate each machine once it is unused")
                         .by(apiCall -> drain(apiCall, true)),
                 change("undrain", "undrainPool", "Let a drained pool assign machines to users again")
                         .by(apiCall -> drain(apiCall, false)),
@@ -72,13 +72,13 @@ final class PoolResources {
                         202,
                         new Shape.Record(PoolInfo.class),
                         "the change has started; the response contains the current state of the pool")
-                .fails(404, "the pool or the slot does not exist")
+                .fails(404, "the pool does not exist, or the pool has no such machine slot")
                 .fails(503, "the node that manages the machine pool is not responding");
     }
 
     private Answer resize(ApiCall apiCall) throws IOException, InterruptedException {
         PoolSizeRequest wanted = apiCall.body(PoolSizeRequest.class);
-        if (wanted.minFree() == null && wanted.max() == null) throw apiCall.refuse(400, "specify minFree, max or both");
+        if (wanted.minFree() == null && wanted.max() == null) throw apiCall.refuse(400, "the request must contain the field minFree, the field max, or both");
         String pool = pool(apiCall).rules().name();
         Entry entry =
                 Entry.of(What.POOL_CHANGE, apiCall.asker().user(), Entry.OK).with("pool", pool);

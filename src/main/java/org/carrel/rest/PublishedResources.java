@@ -103,7 +103,7 @@ final class PublishedResources {
                         .answers(
                                 201,
                                 new Shape.Record(PublishedVersion.class),
-                                "the version was stored; create a deployment to build it")
+                                "the version was stored; to build the version, create a deployment")
                         .fails(413, "the upload is larger than the publishing.size setting allows")
                         .fails(507, "there is not enough disk space for the upload")
                         .by(refusing(this::upload)),
@@ -115,7 +115,7 @@ final class PublishedResources {
                         .answers(
                                 202,
                                 new Shape.Record(PublishedDeployment.class),
-                                "the deployment, which is already finished if the version was built earlier")
+                                "the new deployment; if the version was built earlier, the deployment is already finished")
                         .by(refusing(this::deploy)),
                 Route.get(ONE + "/deployments/{id}", "deploymentLog", "Get the status and the log of a deployment")
                         .to(Access.USE_OR_PUBLISH)
@@ -135,7 +135,7 @@ final class PublishedResources {
                 changing(Route.post(
                                 ONE + "/permissions",
                                 "permitPublished",
-                                "Set the owners of a published app and who can open it"))
+                                "Set who owns a published app and who can open it"))
                         .takes(PublishedPermissionsRequest.class)
                         .answers(200, APP, "the updated app")
                         .by(refusing(this::permit)),
@@ -149,7 +149,7 @@ final class PublishedResources {
                 changing(Route.post(
                                 ONE + "/title",
                                 "renamePublished",
-                                "Rename a published app; its URL does not change after the first deployment"))
+                                "Rename a published app; once the app has been deployed, renaming does not change its URL"))
                         .takes(PublishedNamesRequest.class)
                         .answers(200, APP, "the updated app")
                         .by(refusing(this::rename)),
@@ -157,7 +157,7 @@ final class PublishedResources {
                                 Route.post(
                                         ONE + "/trust",
                                         "trustPublished",
-                                        "Mark a published app as trusted to run under the portal's host name (administrators only)"))
+                                        "Mark a published app as trusted, which allows the app to run" + " under the portal's host name (administrators only)"))
                         .takes(PublishedTrustRequest.class)
                         .answers(200, APP, "the updated app")
                         .by(refusing(this::trust)));

@@ -82,10 +82,10 @@ final class QuotaResources {
                         .answers(
                                 200,
                                 new Shape.ListOf(QuotaInfo.class),
-                                "the quotas of all users who have a session, a quota grant or recorded session time")
+                                "the quotas of all users who have a session, a" + " temporary quota increase or recorded session time")
                         .by(this::list),
-                Route.get(ONE, "getQuota", "Get your quota and usage, or those of any user if you are an administrator")
-                        .answers(200, one, "the user's limits, session time used this week, and quota grants")
+                Route.get(ONE, "getQuota", "Get your quota and usage; administrators can get them for any user")
+                        .answers(200, one, "the user's limits and temporary quota increases, and the" + " session time that the user has used this week")
                         .fails(
                                 404,
                                 "the user does not exist, or you asked about another user and are not an administrator")
@@ -93,15 +93,15 @@ final class QuotaResources {
                 Route.post(ONE + "/grants", "grantMore", "Grant a user a temporary quota increase")
                         .to(Access.ADMIN)
                         .takes(GrantRequest.class)
-                        .answers(201, one, "the user's quota, including the new grant")
+                        .answers(201, one, "the user's quota, including the new temporary increase")
                         .fails(404, "the user does not exist")
-                        .fails(409, "this node has no room to store another quota grant")
+                        .fails(409, "this node cannot store any more temporary quota increases")
                         .by(this::grant),
-                Route.delete(ONE + "/grants/{id}", "endGrant", "Revoke a quota grant before it expires")
+                Route.delete(ONE + "/grants/{id}", "endGrant", "Revoke a temporary quota increase before it expires")
                         .to(Access.ADMIN)
-                        .answers(204, new Shape.Nothing(), "the quota grant was revoked")
-                        .fails(404, "the quota grant does not exist")
-                        .fails(503, "the node that stores the quota grant is not responding")
+                        .answers(204, new Shape.Nothing(), "the temporary quota increase was revoked")
+                        .fails(404, "the temporary quota increase does not exist")
+                        .fails(503, "the node that stores the temporary quota increase is not responding")
                         .by(this::end));
     }
 
@@ -195,7 +195,7 @@ final class QuotaResources {
                 }
         if (!found)
             throw apiCall.refuse(
-                    404, "quota grant not found; see " + ApiWords.QUOTAS + "/" + user + " for the user's grants");
+                    404, "temporary quota increase not found; see " + ApiWords.QUOTAS + "/" + user + " for the user's current increases");
         audit.note(Entry.of(What.QUOTA_GRANT, apiCall.asker().user(), "ended")
                 .with("to", user)
                 .with("grant", id)
@@ -208,7 +208,7 @@ final class QuotaResources {
             nodes.at(node).change(Metadata.Change.remove(Grant.key(id)));
         } catch (IOException silent) {
             throw apiCall.refuse(
-                    503, node + " stores this quota grant and is not responding; try again when the node is back up");
+                    503, node + " stores this temporary quota increase and is not" + " responding; try again when the node is back up");
         }
     }
 

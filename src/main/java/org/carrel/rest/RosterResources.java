@@ -47,7 +47,7 @@ final class RosterResources {
                         "apply",
                         Parameter.Type.YES_OR_NO,
                         "apply the import; without this parameter, the response is only a preview")
-                .parameter("groups", Parameter.Type.TEXT, "groups to add all imported users to, separated by commas")
+                .parameter("groups", Parameter.Type.TEXT, "a comma-separated list of groups; all imported users are added to these groups")
                 .parameter(
                         "mail",
                         Parameter.Type.YES_OR_NO,

@@ -95,8 +95,7 @@ final class SessionResources {
                         .parameter(
                                 "all",
                                 Type.YES_OR_NO,
-                                "include the sessions of all users; allowed for"
-                                        + " administrators, and for an app's managers if 'app' is set")
+                                "include the sessions of all users; administrators can always use this" + " parameter, and an app's managers can use it together with the 'app' parameter")
                         .answers(200, new Shape.ListOf(SessionInfo.class), "the sessions")
                         .by(this::list),
                 Route.post(
@@ -131,7 +130,7 @@ final class SessionResources {
                                 "reason",
                                 Type.TEXT,
                                 "a message to show to the session's owner, at most " + MOST_REASON + " characters")
-                        .answers(200, one, "the session, now in the state draining or ended")
+                        .answers(200, one, "the session, whose state is now 'draining' or 'ended'")
                         .fails(404, "the session does not exist or belongs to another user")
                         .fails(503, "the node that runs the session is not responding")
                         .by(this::stop),
@@ -197,8 +196,7 @@ final class SessionResources {
         if (apiCall.request().proof() == Proof.LOCAL)
             throw apiCall.refuse(
                     403,
-                    "this request must be made as a user, but requests on the"
-                            + " node's local socket have no user; send a token");
+                    "this request must be made as a user, but a request on the node's local" + " socket does not identify a user; send a token that belongs to a user");
         StartRequest wanted = apiCall.body(StartRequest.class);
         SessionKey key = key(wanted.app(), wanted.name(), apiCall, appCatalog);
         SessionRequest request = wanted(key, wanted, apiCall);

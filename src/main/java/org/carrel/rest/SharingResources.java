@@ -52,7 +52,7 @@ final class SharingResources {
                                 SHARING,
                                 "endSharing",
                                 "Stop sharing your session: revoke all share links and remove all participants")
-                        .answers(200, sharing, "the sharing state, now without participants or links")
+                        .answers(200, sharing, "the sharing state of the session, now without participants or links")
                         .fails(404, ABSENT)
                         .fails(409, REFUSED)
                         .by(apiCall -> change(apiCall, new SharingChange.EndAll())),
@@ -87,8 +87,7 @@ final class SharingResources {
                         .answers(
                                 200,
                                 sharing,
-                                "the sharing state; you are already a participant if the"
-                                        + " app lets administrators join without approval")
+                                "the sharing state of the session; if the app lets" + " administrators join without approval, you have already joined")
                         .fails(404, ABSENT)
                         .fails(409, REFUSED)
                         .by(this::ask),
@@ -151,8 +150,7 @@ final class SharingResources {
         if (apiCall.asker().user() instanceof UserId user) return user;
         throw apiCall.refuse(
                 403,
-                "this request must be made as a user, but requests on the"
-                        + " node's local socket have no user; send a token");
+                "this request must be made as a user, but a request on the node's local" + " socket does not identify a user; send a token that belongs to a user");
     }
 
     private static UserId user(ApiCall apiCall) {

@@ -53,7 +53,7 @@ final class TicketResources {
                         .parameter(
                                 "chosen",
                                 Type.TEXT,
-                                "the options selected for the app's choices, such as size=large,r=4.5")
+                                "the selected startup options, as NAME=VALUE pairs such as size=large,r=4.5")
                         .answers(
                                 200,
                                 new Shape.Stream(),
@@ -61,11 +61,11 @@ final class TicketResources {
                         .fails(404, "the app does not exist, or you do not have access to it")
                         .fails(429, "too many event streams are open")
                         .by(this::follow),
-                Route.delete(ONE, "callOff", "Cancel a session start and leave the waiting line")
+                Route.delete(ONE, "callOff", "Cancel your request for a session and leave the queue")
                         .answers(
                                 204,
                                 new Shape.Nothing(),
-                                "the start was canceled; if the session had already started, it is stopped")
+                                "the request for a session was canceled; if the session had already started, it is stopped")
                         .fails(404, "the app does not exist, or you do not have access to it")
                         .by(this::callOff));
     }
@@ -123,7 +123,7 @@ final class TicketResources {
         Ticket ticket = ticket(apiCall);
         starts.callOff(ticket.key(), ticket.id());
         LOG.info(
-                "session start canceled user={} app={} ticket={}",
+                "session startup canceled user={} app={} ticket={}",
                 ticket.key().owner(),
                 ticket.key().app(),
                 ticket.id());

@@ -61,7 +61,7 @@ final class TokenResources {
                         .to(Access.PASSWORD)
                         .takes(TokenRequest.class)
                         .answers(201, new Shape.Record(TokenAnswer.class), "the token, which is shown only once")
-                        .fails(409, "a token with this digest already exists")
+                        .fails(409, "a token with this SHA-256 digest already exists")
                         .fails(429, "too many password attempts; the Retry-After header says when to try again")
                         .by(this::make),
                 Route.post(

@@ -62,13 +62,13 @@ final class UserResources {
                 Route.post(
                                 ApiWords.USERS,
                                 "addUser",
-                                "Add a user, either with a password or with an invitation link to set a password")
+                                "Add a user; either specify a password, or get an" + " invitation link with which the user sets a password")
                         .to(Access.ADMIN_PASSWORD)
                         .takes(NewUserRequest.class)
                         .answers(
                                 201,
                                 new Shape.Record(UserInvitation.class),
-                                "the new user, who is available on all nodes")
+                                "the new user; the user exists on all nodes")
                         .fails(409, "a user with this name already exists, or the user cannot be added")
                         .by(this::add),
                 change("groups", "setGroups", "Add a user to groups or remove the user from groups")
@@ -77,7 +77,7 @@ final class UserResources {
                 change(
                                 "password",
                                 "setPassword",
-                                "Set a user's password and sign out all browsers that used the old password")
+                                "Set a user's password and sign the user out of all" + " browsers where the old password was used")
                         .takes(PasswordRequest.class)
                         .by(call -> changed(
                                 call,
@@ -92,7 +92,7 @@ final class UserResources {
                 change(
                                 "disable",
                                 "disableUser",
-                                "Disable a user: the user can no longer sign in, but their sessions keep running")
+                                "Disable a user: the user can no longer sign in, but their app sessions keep running")
                         .by(call -> changed(call, (user, _) -> users.desk().disable(user))),
                 change("enable", "enableUser", "Enable a disabled user")
                         .by(call -> changed(call, (user, _) -> users.desk().enable(user))),
@@ -101,7 +101,7 @@ final class UserResources {
                         .answers(
                                 204,
                                 new Shape.Nothing(),
-                                "the user must sign in again; their tokens and sessions are not affected")
+                                "the user must sign in again; the user's tokens and running app sessions are not affected")
                         .fails(404, "the user does not exist")
                         .by(this::signOut),
                 Route.post(
@@ -116,7 +116,7 @@ final class UserResources {
                         .fails(404, "the user does not exist or is defined in a users file")
                         .fails(409, "the user signs in through an identity provider and has no password in Carrel")
                         .by(this::invite),
-                Route.delete(ONE, "removeUser", "Remove a user; their files are kept and their sessions keep running")
+                Route.delete(ONE, "removeUser", "Remove a user; their files are kept and their app sessions keep running")
                         .to(Access.ADMIN_PASSWORD)
                         .answers(204, new Shape.Nothing(), "the user was removed and can no longer sign in")
                         .fails(404, "the user does not exist or is defined in a users file")
@@ -125,7 +125,7 @@ final class UserResources {
                 Route.post(
                                 ApiWords.OPEN_INVITATIONS,
                                 "inviteMany",
-                                "Create an invitation link that lets the members of a class create their own accounts")
+                                "Create an invitation link that lets the students in a class create their own accounts")
                         .to(Access.ADMIN_PASSWORD)
                         .takes(OpenInvitationRequest.class)
                         .answers(
@@ -136,7 +136,7 @@ final class UserResources {
                 Route.delete(
                                 ApiWords.OPEN_INVITATIONS + "/{group}",
                                 "endInvitations",
-                                "Revoke the class invitation links of a group")
+                                "Revoke the invitation links that let students create their own accounts in a group")
                         .to(Access.ADMIN_PASSWORD)
                         .answers(
                                 204,

@@ -29,7 +29,7 @@ final class PendingUsers {
         Rules {
             require(
                     processesPerUser >= 1 && processesPerUser <= 1_000,
-                    "processes per user must be from 1 to 1000, not " + processesPerUser);
+                    "the number of processes per user must be from 1 to 1000, not " + processesPerUser);
             require(life.isPositive(), "the lifetime of a request must be positive");
         }
     }

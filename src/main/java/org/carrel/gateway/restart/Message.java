@@ -96,7 +96,7 @@ public sealed interface Message {
     record Use(Holder holder, int connections) {
         public Use {
             requireNonNull(holder);
-            require(connections > 0, "a session use must have at least one connection");
+            require(connections > 0, "the number of a user's connections to a session must be at least 1");
         }
     }
 

@@ -115,7 +115,7 @@ public final class ListenerCertificate implements AutoCloseable {
         } catch (UnusableException | RuntimeException unusable) {
             refused = unusable.getMessage();
             log.error(
-                    "could not reload certificate, keeping the current one ends={} why=\"{}\"",
+                    "could not reload the TLS certificate, so the current" + " certificate stays in use ends={} why=\"{}\"",
                     inUse.pair.ends(),
                     refused);
         }

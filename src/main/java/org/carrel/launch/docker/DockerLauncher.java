@@ -231,8 +231,7 @@ public final class DockerLauncher implements Launcher {
                 Version.parse(engine.get("/version").path("ApiVersion").asText("1"));
         if (version.compareTo(ALL_BELOW) >= 0) return;
         log.warn(
-                "file systems mounted inside a read-only volume stay writable"
-                        + " with Docker Engine older than 25 volume={} others={}",
+                "Docker Engine is older than version 25, so file systems that are mounted" + " inside a read-only volume remain writable volume={} others={}",
                 mount.source(),
                 below);
     }
@@ -358,7 +357,7 @@ public final class DockerLauncher implements Launcher {
     private static SessionId id(Handle handle) {
         if (!handle.launcher().equals(NAME) || handle.version() != VERSION)
             throw new IllegalArgumentException(
-                    "expected a session handle of the " + NAME + " launcher, but got one of " + handle.launcher());
+                    "expected a session that was started by the " + NAME + " launcher, but this session was started by the launcher " + handle.launcher());
         return new SessionId(handle.fields().getOrDefault("session", ""));
     }
 
@@ -405,7 +404,7 @@ public final class DockerLauncher implements Launcher {
                     .map(id -> new Found(id, handle(id)))
                     .toList();
         } catch (IOException without) {
-            log.info("skipped the search for running containers cause=\"{}\"", without.toString());
+            log.info("could not list the running containers cause=\"{}\"", without.toString());
             return List.of();
         }
     }
@@ -450,7 +449,7 @@ public final class DockerLauncher implements Launcher {
     @Override
     public void clean(SessionId id, Handle handle) throws IOException {
         if (!id(handle).equals(id))
-            throw new IOException("the handle belongs to session " + id(handle) + ", not to session " + id);
+            throw new IOException("the stored container reference belongs to session " + id(handle) + ", not to session " + id);
         log(id);
         remove(id);
         boxes.empty(id);

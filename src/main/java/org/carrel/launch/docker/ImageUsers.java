@@ -54,8 +54,7 @@ final class ImageUsers {
             return files;
         } catch (IOException e) {
             log.warn(
-                    "could not read the image's users and groups, so user names"
-                            + " will be missing in its containers image={} because={}",
+                    "could not read the image's users and groups, so containers of this image" + " will show numeric uids instead of user names image={} because={}",
                     image,
                     e.toString());
             return Map.of();

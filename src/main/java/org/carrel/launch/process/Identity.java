@@ -42,8 +42,7 @@ record Identity(SessionId id, long pid, long start, String boot, int uid) {
     static Identity of(Handle handle) {
         require(
                 handle.launcher().equals(LAUNCHER) && handle.version() == VERSION,
-                "expected a session handle of the " + LAUNCHER + " launcher, version " + VERSION + ", but got "
-                        + handle.launcher() + " " + handle.version());
+                "expected a stored process reference from the " + LAUNCHER + " launcher, version " + VERSION + ", but got " + handle.launcher() + " " + handle.version());
         Map<String, String> fields = handle.fields();
         return new Identity(
                 new SessionId(field(fields, "session")),
@@ -55,7 +54,7 @@ record Identity(SessionId id, long pid, long start, String boot, int uid) {
 
     private static String field(Map<String, String> fields, String name) {
         String value = fields.get(name);
-        require(value != null, "the session handle is missing the field " + name);
+        require(value != null, "the session's stored process reference is missing the field " + name);
         return value == null ? "" : value;
     }
 

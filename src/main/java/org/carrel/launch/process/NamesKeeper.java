@@ -55,7 +55,7 @@ final class NamesKeeper implements AutoCloseable {
         try {
             hands.renewNames();
         } catch (IOException e) {
-            log.warn("could not restore user names inside running sessions because={}", e.toString());
+            log.warn("could not update the passwd and group files inside running sessions because={}", e.toString());
         }
     }
 

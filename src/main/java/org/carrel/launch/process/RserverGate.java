@@ -112,7 +112,7 @@ final class RserverGate implements Closeable {
                 file = fileKey();
                 accept(listener);
                 before.close();
-                log.info("relay socket for RStudio Server recreated server={}", server);
+                log.info("recreated the socket that relays connections to RStudio Server server={}", server);
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();

@@ -54,7 +54,7 @@ final class StartErrors {
         try {
             return all.get(patience.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            throw new IOException("starting the process timed out after " + patience.toSeconds() + " s", e);
+            throw new IOException("the process did not start within " + patience.toSeconds() + " s", e);
         } catch (ExecutionException e) {
             throw new IOException("could not read the error output of the starting process", e.getCause());
         }

@@ -167,7 +167,7 @@ public final class StarterProcess implements AutoCloseable {
     }
 
     private static void hear(String line) {
-        if (line.equals(LISTENING)) log.warn("privileged starter restarted after it was killed");
+        if (line.equals(LISTENING)) log.warn("the privileged starter was killed and has been restarted");
         else System.err.println(line);
     }
 

@@ -70,8 +70,7 @@ final class StartsLock implements AutoCloseable {
         try (FileLock lock = all()) {
             if (lock == null)
                 log.warn(
-                        "another privileged starter is still starting sessions"
-                                + " after {}; scanning for running sessions anyway",
+                        "waited {} for another privileged starter to finish" + " starting sessions; scanning for running sessions anyway",
                         PATIENCE);
             return look.run();
         } finally {
@@ -96,7 +95,7 @@ final class StartsLock implements AutoCloseable {
         boolean alone = false;
         try {
             alone = here.writeLock().tryLock(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-            if (!alone) log.warn("sessions are still starting after {}; shutting down anyway", PATIENCE);
+            if (!alone) log.warn("waited {} for sessions to finish starting; shutting down anyway", PATIENCE);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

@@ -71,8 +71,7 @@ final class Uids {
             uids = read(copy.get());
         } catch (IOException | IllegalArgumentException damaged) {
             log.warn(
-                    "could not read the local copy of the uid assignments,"
-                            + " so uids are unknown until {} is read because={}",
+                    "could not read the local copy of the uid assignments, so users'" + " uids are unknown until Carrel can read the file {} because={}",
                     file,
                     damaged.toString());
         }
