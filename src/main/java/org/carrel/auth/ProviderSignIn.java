@@ -237,8 +237,7 @@ public final class ProviderSignIn {
             return provider.get().signOut(known[1], ours(provider.get()).signedOut());
         } catch (IOException silent) {
             LOG.warn(
-                    "user signed out of Carrel, but could not be signed out at"
-                            + " the identity provider provider={} because=\"{}\"",
+                    "the user signed out of Carrel, but could not be signed out" + " at the identity provider provider={} because=\"{}\"",
                     known[0],
                     silent.getMessage());
             return Optional.empty();
@@ -254,13 +253,13 @@ public final class ProviderSignIn {
             session = provider.endedSession(logoutToken);
         } catch (IOException unfit) {
             LOG.warn(
-                    "invalid back-channel logout request rejected provider={} because=\"{}\"",
+                    "rejected an invalid back-channel logout request provider={} because=\"{}\"",
                     provider.id(),
                     unfit.getMessage());
             return false;
         }
         revocations.revoke(ProviderSession.mark(provider.id(), session));
-        LOG.info("user signed out by identity provider provider={}", provider.id());
+        LOG.info("the identity provider signed a user out provider={}", provider.id());
         return true;
     }
 }

@@ -152,7 +152,7 @@ public final class ClusterBackup implements Part {
             });
             List<String> said = new ArrayList<>();
             beside.forEach((node, users) -> said.add(
-                    "the home directories of " + some(users) + " were not backed up, because they are on " + node));
+                    "the home directories of " + some(users) + " were not backed up, because they are on a node that could not be backed up: " + node));
             return said;
         }
 

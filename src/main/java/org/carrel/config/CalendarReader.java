@@ -31,11 +31,11 @@ final class CalendarReader {
             int weeks = section.number("weeks", 1, WEEKS_MOST, 1);
             for (String key : List.of("from", "until", "users"))
                 if (!section.has(key))
-                    section.error(key, "is missing; each calendar entry requires from, until and users");
+                    section.error(key, "is missing; each calendar entry requires the settings `from`, `until` and `users`");
             section.done();
             if (from.isEmpty() || until.isEmpty()) continue;
             if (!from.get().isBefore(until.get())) {
-                section.error("until", "must be later than from");
+                section.error("until", "must be later than the time in `from`");
                 continue;
             }
             for (int week = 0; week < weeks; week++)

@@ -42,7 +42,7 @@ final class ContainerReader {
         SectionReader more = container.get();
         Optional<String> image = more.value("image", this::image).or(() -> brief);
         if (section.has("image") && more.has("image"))
-            more.error("image", "is also set as the app's image; remove one of the two");
+            more.error("image", "duplicates the app's own `image` setting; remove one of the two settings");
         else if (!section.has("image") && !more.has("image")) section.error("container", "requires an image");
         Pull pull = more.value("pull", ContainerReader::pull).orElse(Pull.MISSING);
         int port = more.number("port", 1, 65_535, Container.DEFAULT_PORT);

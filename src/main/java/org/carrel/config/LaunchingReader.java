@@ -31,7 +31,7 @@ final class LaunchingReader {
     /// @param command of the app
     Launching read(Launching launching, List<String> command) {
         Optional<Warm> warm = section.section("warm").flatMap(this::warm);
-        if (section.has("warm")) fits("warm", "must know their user when they start");
+        if (section.has("warm")) fits("warm", "cannot start before their user is known");
         int seats = section.number("seats", 1, Launching.SEATS_MOST, 1);
         if (seats > 1) {
             fits("seats", "cannot be shared between users");
@@ -52,7 +52,7 @@ final class LaunchingReader {
         List<ExpectedUsers> calendar = CalendarReader.read(warm);
         warm.done();
         if (free <= most) return Optional.of(new Warm(free, most, ttl, calendar));
-        warm.error("min-free", "must be at most max (" + most + "), not \"" + free + "\"");
+        warm.error("min-free", "must be at most the value of `max` (" + most + "), not \"" + free + "\"");
         return Optional.empty();
     }
 

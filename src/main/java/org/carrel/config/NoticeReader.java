@@ -49,7 +49,7 @@ final class NoticeReader {
         section.done();
         if (!section.has("text")) section.error("text", "is missing; set it to the message that users should see");
         if (from.isPresent() && until.isPresent() && !from.get().isBefore(until.get())) {
-            section.error("until", "must be later than from");
+            section.error("until", "must be later than the time in `from`");
             return Optional.empty();
         }
         return fits ? text.map(it -> new Notice(it, translations, kind, from, until)) : Optional.empty();

@@ -60,7 +60,7 @@ public final class RInstall {
         boolean r = tools.has("Rscript");
         if (r && tools.hasShiny()) return new Outcome.Present();
         String missing = r ? "The R package shiny is not installed" : "R is not installed";
-        if (!mayInstall) return missing(missing + ", and --no-install prevents installing it");
+        if (!mayInstall) return missing(missing + ", and automatic installation is turned off by --no-install");
         if (!tools.has("apt-get"))
             return missing(missing + ", and automatic installation works only on Debian and Ubuntu");
         if (!tools.isRoot()) return missing(missing + ", and only root can install it");

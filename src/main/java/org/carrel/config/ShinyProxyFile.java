@@ -45,8 +45,7 @@ public final class ShinyProxyFile {
             Map.entry("store-mode", ""),
             Map.entry(
                     "seat-wait-time",
-                    "was not imported: when no seat is free, users wait"
-                            + " in a queue for as long as their page is open"),
+                    "was not imported: when the app has no free capacity, users" + " wait in a queue for as long as their page is open"),
             Map.entry(
                     "logo-url",
                     "was not imported: put the image next to the new"
@@ -93,7 +92,7 @@ public final class ShinyProxyFile {
             "shiny", "",
             "spring", "was not imported: Spring settings do not apply to Carrel",
             "management", "is not needed: /health/live, /health/ready and /metrics are served on the portal's port",
-            "logging", "was not imported: Carrel logs to standard output, and the log setting selects the format",
+            "logging", "was not imported: Carrel logs to standard output, and the `log` setting selects the format",
             "server", "was not imported");
 
     private static final Map<String, String> SERVER = Map.of(
@@ -101,7 +100,7 @@ public final class ShinyProxyFile {
             "ssl",
                     "was not imported: the tls setting requires the certificate and key as"
                             + " PEM files; export them with openssl pkcs12 -in KEYSTORE -nodes",
-            "frame-options", "was not imported: use each app's embed setting to list the sites that can embed the app",
+            "frame-options", "was not imported: use each app's `embed` setting to list the sites that can embed the app",
             "compression", "");
 
     private final String named;
@@ -216,9 +215,7 @@ public final class ShinyProxyFile {
         else if (everywhere)
             notes.add(
                     port,
-                    "ShinyProxy accepted plain HTTP from any machine, but Carrel accepts"
-                            + " connections only from this machine. For remote access, set listen:"
-                            + " 0.0.0.0:8080 together with tls, a reverse proxy (trusted-proxies) or insecure: true");
+                    "ShinyProxy accepted plain HTTP from any machine, but Carrel accepts connections only" + " from this machine. For remote access, set listen: 0.0.0.0:8080 together with one of" + " these settings: tls, trusted-proxies (for a reverse proxy) or insecure: true");
         yaml.comment("hosts: [shiny.example.org]     <- the host name that users enter in their browser");
         yaml.comment("All apps share the portal's host name, as before. For"
                 + " a safer setup, see docs/guide/security.md.");
@@ -253,9 +250,7 @@ public final class ShinyProxyFile {
         if (signIn.equals(BY_NOBODY))
             notes.add(
                     signInAt,
-                    "ShinyProxy did not require sign-in, so apps without access rules stay open to"
-                            + " anonymous visitors. By default, Carrel allows 100 visitors at a time and 10 per IP"
-                            + " address (see limits). Administrators sign in with an account in the users file");
+                    "ShinyProxy did not require sign-in, so apps without access rules stay open to anonymous" + " visitors. By default, Carrel allows 100 visitors at a time and 10 per IP address (see" + " the `limits` settings). Administrators sign in with an account in the users file");
         else if (!signIn.equals(BY_FILE) && !byProvider) notes.add(signInAt, "authentication " + OTHER_SIGN_IN);
         SourcePosition heartbeat = proxy.where("heartbeat-timeout");
         Optional<String> timeout = proxy.text("heartbeat-timeout");
@@ -282,8 +277,7 @@ public final class ShinyProxyFile {
             if (proxy.take("users").isPresent())
                 notes.add(
                         users,
-                        "the users list was not imported, because ShinyProxy ignored it with authentication: "
-                                + SettingsTree.shown(signIn) + "; add the users that you need to Carrel");
+                        "the users list was not imported, because ShinyProxy" + " ignored the list when set to authentication: " + SettingsTree.shown(signIn) + "; add any users that you still need in Carrel");
             return people;
         }
         for (SpringSection user : proxy.sections("users")) {

@@ -13,14 +13,13 @@ import org.carrel.config.ShinyServerText.Directive;
 final class ShinyServerAdvice {
     static final String NO_LIST = "apps have new URLs (/app/NAME), and anonymous visitors do not see a list of"
             + " apps; share the new links, or redirect the old URLs in a reverse proxy";
-    static final String FRAMES = "other sites can embed an app only if they are listed in the app's embed setting";
+    static final String FRAMES = "other sites can embed an app only if they are listed in the app's `embed` setting";
     static final String ERRORS = "users now see an app's full R error messages; to hide them as"
             + " before, set options(shiny.sanitize.errors = TRUE) in the app";
 
     private static final String LOGS = "was not imported: use carrel logs to view a session's output";
     private static final String SOCKJS = "is not supported: pages always connect to their app with WebSockets";
-    private static final String HOMES = "was not imported: add each user app that you want to keep to the"
-            + " apps section, with a path that other accounts can read";
+    private static final String HOMES = "was not imported: to keep an app from a user's home directory, add it" + " to the apps section with a path that other accounts can read";
     private static final String SIGN_IN =
             "was not imported: add users with carrel user add NAME, or set up sign-in.providers";
 
@@ -79,8 +78,7 @@ final class ShinyServerAdvice {
             Map.entry("python", "was not imported: specify the Python interpreter in the app's command"),
             Map.entry(
                     "utilization_scheduler",
-                    "was imported without its load factor: a new R process"
-                            + " starts only when the existing ones are full"),
+                    "was imported without its load factor: a new R process starts only" + " when all running R processes have reached their user limit"),
             Map.entry(
                     "ssl",
                     "was not imported: set tls: {certificate: FILE, key:"

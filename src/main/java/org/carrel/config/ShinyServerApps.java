@@ -88,8 +88,7 @@ final class ShinyServerApps {
                     root + " does not exist on this machine. Run the import on the"
                             + " machine that has the apps to get an entry for each app"
                             + (absent.get().equals(root)
-                                    ? "; until then, any app that you put in this directory is"
-                                            + " available to signed-in users (apps-directory)"
+                                    ? "; until then, any app that you put in this directory is" + " available to signed-in users through the apps-directory setting"
                                     : ""));
             return;
         }
@@ -206,7 +205,7 @@ final class ShinyServerApps {
         if (!names.isEmpty()) yaml.list("users", names);
         if (!teams.isEmpty()) yaml.list("groups", teams);
         if (users.isPresent() && groups.isPresent())
-            note(groups.get(), "users can start these apps if they match either required_user or required_group");
+            note(groups.get(), "a user who matches either required_user or required_group can start these apps");
         if (!names.isEmpty() || !teams.isEmpty()) return;
         yaml.list("groups", List.of(Audience.ADMINISTRATORS));
         note(

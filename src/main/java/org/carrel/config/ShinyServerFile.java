@@ -131,10 +131,7 @@ public final class ShinyServerFile {
         String wanted = all ? "0.0.0.0" : address.contains(":") ? "[" + address + "]" : address;
         note(
                 said,
-                "Shiny Server accepted plain HTTP on " + (all ? "all addresses" : SettingsTree.shown(address))
-                        + ", but Carrel accepts connections only from this machine, such as from a reverse"
-                        + " proxy. For direct access, add tls or insecure: true, and set listen: "
-                        + SettingsTree.shown(wanted) + ":" + port);
+                "Shiny Server accepted plain HTTP on " + (all ? "all addresses" : SettingsTree.shown(address)) + ", but Carrel accepts connections only from this machine (for" + " example, from a local reverse proxy). For direct access, add" + " the setting `tls` or `insecure: true`, and set listen: " + SettingsTree.shown(wanted) + ":" + port);
         return port;
     }
 
@@ -144,7 +141,7 @@ public final class ShinyServerFile {
             note(
                     said,
                     SettingsTree.shown(name)
-                            + " was not imported: hosts only accepts host names such as shiny.example.org");
+                            + " was not imported: the `hosts` setting only accepts host names such as shiny.example.org");
         return host;
     }
 

@@ -27,7 +27,7 @@ final class FrontGauges {
 
     static void bind(Metrics metrics, ChildKeeper children) {
         String name = "carrel_front_computations_ended";
-        String help = "Per-connection processes that this node terminated";
+        String help = "R processes, each started for one client connection, that this node terminated";
         metrics.counter(name, help, Map.of("reason", "client-gone"), children::ended);
         metrics.counter(name, help, Map.of("reason", "by-hand"), children::endedByHand);
     }
@@ -46,14 +46,14 @@ final class FrontGauges {
                 of,
                 counts::served);
         metrics.counter(
-                "carrel_front_elsewhere", "Times a service replica did not accept a client", of, counts::elsewhere);
+                "carrel_front_elsewhere", "Number of times that a service replica did not accept a client", of, counts::elsewhere);
         metrics.counter(
                 "carrel_front_refused_commands", "Client commands that were blocked", of, counts::refusedCommands);
         metrics.counter("carrel_front_bytes_from_clients", "Bytes received", of, counts::fromClients);
         metrics.counter("carrel_front_bytes_to_clients", "Bytes sent", of, counts::toClients);
         counts.timedBy(
                 metrics.times(
-                        "carrel_front_wait", "Time from connecting until a service replica is assigned", of, TIMES),
+                        "carrel_front_wait", "Time that a client waits after connecting until it is assigned to a service replica", of, TIMES),
                 metrics.times("carrel_front_answer", "Time from a request to the start of its response", of, TIMES));
         for (Ended why : Ended.values())
             metrics.counter(

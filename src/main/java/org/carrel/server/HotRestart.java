@@ -79,7 +79,7 @@ final class HotRestart {
             return true;
         } catch (IOException failed) {
             log.warn(
-                    "hot restart failed, this process keeps serving successor={} cause=\"{}\"",
+                    "hot restart failed, so this process continues to serve requests successor={} cause=\"{}\"",
                     successor.pid(),
                     failed.getMessage());
             if (!behind) server.closeBehind();

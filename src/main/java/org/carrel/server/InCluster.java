@@ -82,7 +82,7 @@ final class InCluster implements Members, AutoCloseable {
                 () -> membership.isMember() ? 1 : 0);
         metrics.counter(
                 "carrel_cluster_candidates_passed_over",
-                "Discovered names and peer candidates that were ignored because a limit was reached",
+                "Possible peers that node discovery found but ignored," + " because a limit on their number was reached",
                 Map.of(),
                 membership::passedOver);
     }

@@ -95,7 +95,7 @@ final class MaatPort implements AutoCloseable {
         face.asked()
                 .forEach((word, count) -> metrics.counter(
                         "carrel.maat.requests",
-                        "Responses to load balancers that asked to send a user to this node",
+                        "Requests from load balancers to send a user to this node, by response",
                         Map.of("answer", word),
                         count::sum));
         metrics.counter(
@@ -110,7 +110,7 @@ final class MaatPort implements AutoCloseable {
                 face::hasty);
         metrics.gauge(
                 "carrel.maat.waiting",
-                "Users sent to this node who do not have a process yet",
+                "Users who were sent to this node by a load balancer and whose process has not started yet",
                 Map.of(),
                 face::waiting);
     }

@@ -45,7 +45,7 @@ record NodeTroubles(LiveAppCatalog catalogue, UsersFile users, List<Troubles> mo
                                 : new Trouble(
                                         "users",
                                         file + ":" + fault.line() + ": " + fault.what(),
-                                        "fix this line, which is ignored until then; Carrel reloads the users file automatically"))
+                                        "fix this line; Carrel ignores the line until it is" + " fixed, and reloads the users file automatically"))
                 .toList();
     }
 }

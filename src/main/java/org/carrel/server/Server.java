@@ -261,7 +261,7 @@ public final class Server implements AutoCloseable {
             metrics.counter("carrel.audit.entries", "Entries written to the audit log", Map.of(), audit::written);
             metrics.counter(
                     "carrel.audit.lost",
-                    "Audit entries that could only be written to the program log",
+                    "Audit entries that could not be written to the audit" + " log and went to Carrel's main log instead",
                     Map.of(),
                     audit::lost);
 
@@ -621,7 +621,7 @@ public final class Server implements AutoCloseable {
                 () -> opened.ends().getEpochSecond());
         metrics.gauge(
                 "carrel_certificate_faults",
-                "1 while the TLS certificate is about to expire or its changed files cannot be used",
+                "1 if the TLS certificate is about to expire, or if the" + " certificate files were changed and cannot be loaded",
                 Map.of(),
                 () -> opened.problem().isPresent() ? 1 : 0);
         return Optional.of(opened);

@@ -35,11 +35,11 @@ record Credentials(PrivateKey key, X509Certificate certificate, Optional<Peer> s
             byte[] pem = SecretFiles.read(file);
             Credentials found = new Credentials(Pem.key(pem, file), Pem.certificate(pem, file));
             Optional<String> unfit = found.unfit(cluster.certificate(), node);
-            unfit.ifPresent(why -> log.info("stored node certificate discarded why=\"{}\"", why));
+            unfit.ifPresent(why -> log.info("discarded this node's stored certificate why=\"{}\"", why));
             return unfit.isPresent() ? Optional.empty() : Optional.of(found);
         } catch (IOException damaged) {
             // nothing hangs on it where it can be made anew from the cluster's key
-            log.warn("node certificate damaged cause=\"{}\"", damaged.getMessage());
+            log.warn("this node's stored certificate is damaged and was ignored cause=\"{}\"", damaged.getMessage());
             return Optional.empty();
         }
     }

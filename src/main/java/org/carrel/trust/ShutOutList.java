@@ -90,7 +90,7 @@ public final class ShutOutList {
                 .toList()) {
             Word word = list.parsed(line);
             if (list.isSigned(word)) read.put(word.node(), word);
-            else log.warn("node revocation from a different cluster ignored node_id={}", word.node());
+            else log.warn("ignored a node revocation that was not signed with this cluster's key node_id={}", word.node());
         }
         list.words = Map.copyOf(read);
         return list;

@@ -255,7 +255,7 @@ class CheckTest {
         Outcome outcome = check("log: plain\n");
         assertThat(outcome.exit()).isZero();
         assertThat(text(outcome))
-                .contains("users: warning: there are no users yet, so only users of an identity provider can sign in");
+                .contains("users: warning: there are no users yet, so signing in is possible only through an identity provider");
     }
 
     @Test
@@ -287,9 +287,9 @@ class CheckTest {
         closed = Map.of("users", obstacle, "carrel.yaml", obstacle);
         assertThat(text(check("log: plain\n")))
                 .contains(
-                        "users: warning: may not be read: chgrp; Carrel fixes this each time it starts, but until then")
+                        "users: warning: may not be read: chgrp; Carrel also fixes these permissions each time it starts. Until they are fixed")
                 .contains(
-                        "carrel.yaml: warning: may not be read: chgrp; until then, changes to apps take effect only after a restart");
+                        "carrel.yaml: warning: may not be read: chgrp; until this is fixed, changes to apps take effect only after a restart");
     }
 
     @Test
@@ -310,7 +310,7 @@ class CheckTest {
                   all: {kind: web}
                 """)))
                 .startsWith("users: warning: apps.slip is restricted to ben, the group Stats, but nobody"
-                        + " in the users file matches; unless other users match, only"
+                        + " in the users file matches. Unless a user from another source (such as an identity provider) matches, only"
                         + " administrators can start the app\ncarrel.yaml: 0 errors, 1 warning\n");
     }
 

@@ -90,7 +90,7 @@ class ContainerSettingsTest {
                         "apps.f.container.volumes must be a path that does not contain \"..\", not /srv/../root",
                         "apps.g.container.volumes must be a host path, a container path, and ro or rw, such as"
                                 + " /srv/data:/data:ro, not \"/srv:/srv:rx\"",
-                        "apps.h.start cannot be fork for a container app; set it to ordinary, or remove the image",
+                        "apps.h.start cannot be \"fork\" for a container app; set it to \"ordinary\", or remove the image",
                         "apps.i.container.pull must be \"missing\", \"always\" or \"never\", not \"sometimes\"",
                         "unknown key \"privileged\" in apps.i.container",
                         "apps.j.container.labels contains the invalid label \"org.carrel.session\"; names cannot"

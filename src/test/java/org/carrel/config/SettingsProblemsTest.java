@@ -86,7 +86,7 @@ class SettingsProblemsTest {
                         "carrel.yaml:3:15: error: notices.one.text has an invalid entry for \"de\"; the language must be en or fr, and the text must have 1 to 400 characters",
                         "carrel.yaml:3:36: error: notices.one.kind must be info or warning, not \"loud\"",
                         "carrel.yaml:4:8: error: notices.two.text is missing; set it to the message that users should see",
-                        "carrel.yaml:4:40: error: notices.two.until must be later than from");
+                        "carrel.yaml:4:40: error: notices.two.until must be later than the time in `from`");
     }
 
     @Test
@@ -142,7 +142,7 @@ class SettingsProblemsTest {
                         "carrel.yaml:5:28: warning: apps.both.users is empty, so only administrators can use the app; remove this setting to allow all signed-in users",
                         "carrel.yaml:5:39: warning: apps.both.groups is empty, so only administrators can use the app; remove this setting to allow all signed-in users",
                         "carrel.yaml:8:12: warning: apps.commented.groups is empty, so only administrators can use the app; remove this setting to allow all signed-in users",
-                        "carrel.yaml:11:47: warning: apps.page.anonymous allows anyone to use the service, so users and groups have no effect",
+                        "carrel.yaml:11:47: warning: apps.page.anonymous allows anyone to use the service, so the `users` and `groups` settings have no effect",
                         "carrel.yaml:12:19: warning: groups.students is empty, so it sets no limits for the group's members");
     }
 
@@ -150,7 +150,7 @@ class SettingsProblemsTest {
     void a_limit_of_memory_is_no_less_than_what_is_kept_free() {
         assertThat(said("apps: {a: {kind: web, memory-limit: 512M}, b: {kind: web, memory-limit: no}}"))
                 .containsExactly(
-                        "carrel.yaml:1:37: error: apps.a.memory-limit must be at least as large as memory (1G), the amount reserved for each session",
+                        "carrel.yaml:1:37: error: apps.a.memory-limit must be at least as large as the `memory` setting (1G), which is the amount reserved for each session",
                         "carrel.yaml:1:73: error: apps.b.memory-limit must be a size such as 512M or 2G, not \"no\"");
     }
 
@@ -158,7 +158,7 @@ class SettingsProblemsTest {
     void a_limit_of_cores_is_no_less_than_what_is_kept_free() {
         assertThat(said("apps: {a: {kind: web, cpu: 2, cpu-limit: 1}, b: {kind: web, cpu-limit: 0}}"))
                 .containsExactly(
-                        "carrel.yaml:1:42: error: apps.a.cpu-limit must be at least as large as cpu, the number of cores reserved for each session",
+                        "carrel.yaml:1:42: error: apps.a.cpu-limit must be at least as large as the `cpu` setting, which is the number of cores reserved for each session",
                         "carrel.yaml:1:72: error: apps.b.cpu-limit must be at least 0.01 cores, not \"0\"");
     }
 
@@ -179,9 +179,9 @@ class SettingsProblemsTest {
                   b: {pool: rstudi, titel: B}
                 """))
                 .containsExactly(
-                        "carrel.yaml:3:28: error: apps.a.kind cannot be used with pool, because each user of this app gets a whole machine from the pool",
-                        "carrel.yaml:3:42: error: apps.a.image cannot be used with pool, because each user of this app gets a whole machine from the pool",
-                        "carrel.yaml:4:13: warning: apps.b.pool refers to the pool \"rstudi\", which must be defined on another node because it is not in this file; did you mean \"rstudio\"?",
+                        "carrel.yaml:3:28: error: apps.a.kind cannot be used with the `pool` setting, because each user of this app gets a whole machine from the pool",
+                        "carrel.yaml:3:42: error: apps.a.image cannot be used with the `pool` setting, because each user of this app gets a whole machine from the pool",
+                        "carrel.yaml:4:13: warning: apps.b.pool refers to the pool \"rstudi\", which is not in this file and must therefore be defined on another node; did you mean \"rstudio\"?",
                         "carrel.yaml:4:21: error: unknown key \"titel\" in apps.b; did you mean \"title\"?");
     }
 
@@ -277,7 +277,7 @@ class SettingsProblemsTest {
                         .variable("CARREL_APPS_A_B_MEMORY", "200M")
                         .said())
                 .containsExactly(
-                        "CARREL_APPS_A_B_MEMORY: error: this variable could mean apps.a-b.memory or apps.a_b.memory; set the value in the settings file, or with --apps.a-b.memory");
+                        "CARREL_APPS_A_B_MEMORY: error: this variable could mean apps.a-b.memory or apps.a_b.memory; set the value in the settings file, or with the option --apps.a-b.memory");
     }
 
     @Test
@@ -327,7 +327,7 @@ class SettingsProblemsTest {
                 .containsExactly(
                         "carrel.yaml:1:9: error: compat must be shinyproxy, not \"shiny-proxy\"; did you mean \"shinyproxy\"?",
                         "carrel.yaml:3:16: error: faces.default-url must be a URL without ? or #, such as https://www.example.org, not \"www.example.org\"",
-                        "carrel.yaml:5:13: error: faces.maat.listen is reachable from other machines and has no authentication; list the allowed addresses in the from setting, such as from: [192.168.1.0/24]",
+                        "carrel.yaml:5:13: error: faces.maat.listen is reachable from other machines and has no authentication; list the allowed addresses in the `from` setting, such as from: [192.168.1.0/24]",
                         "carrel.yaml:6:14: error: faces.maat.process must be a process name without a path, such as rsession, not \"/usr/lib/rstudio/rsession\"",
                         "carrel.yaml:7:25: error: faces.maat.processes-per-user must be a whole number from 1 to 1000, not \"0\"",
                         "carrel.yaml:8:5: error: unknown key \"request-live\" in faces.maat; did you mean \"request-life\"?",
@@ -542,16 +542,16 @@ class SettingsProblemsTest {
                   f: {kind: rstudio, rserver: 127.0.0.1:99999, secure-cookie-key: /k, accounts: {ada: ada}}
                 """).said())
                 .containsExactly(
-                        "carrel.yaml:2:31: error: apps.a.rserver must be a socket path (www-socket) or a loopback port, such as /run/rstudio-server/rserver.sock or 127.0.0.1:8787, not \"run/rserver.sock\"",
+                        "carrel.yaml:2:31: error: apps.a.rserver must be the path of RStudio Server's socket (its www-socket option) or a loopback port, such as /run/rstudio-server/rserver.sock or 127.0.0.1:8787, not \"run/rserver.sock\"",
                         "carrel.yaml:2:68: error: apps.a.secure-cookie-key must be the absolute path of a file, not \"key\"",
-                        "carrel.yaml:3:31: error: apps.b.rserver must be a socket path (www-socket) or a loopback port, such as /run/rstudio-server/rserver.sock or 127.0.0.1:8787, not \"10.0.0.1:8787\"",
-                        "carrel.yaml:3:31: error: apps.b.rserver requires secure-cookie-key, the key file that RStudio Server uses to authenticate users; the file is usually /var/lib/rstudio-server/secure-cookie-key and must be the same on all nodes",
-                        "carrel.yaml:3:31: error: apps.b.rserver requires accounts, which maps users to system accounts, such as {ada: alovelace}; {\"*\": \"*\"} maps every user to the account with the same name",
+                        "carrel.yaml:3:31: error: apps.b.rserver must be the path of RStudio Server's socket (its www-socket option) or a loopback port, such as /run/rstudio-server/rserver.sock or 127.0.0.1:8787, not \"10.0.0.1:8787\"",
+                        "carrel.yaml:3:31: error: apps.b.rserver requires the setting `secure-cookie-key`, which names the key file that RStudio Server uses to authenticate users. The file is usually /var/lib/rstudio-server/secure-cookie-key and must be the same on all nodes",
+                        "carrel.yaml:3:31: error: apps.b.rserver requires the setting `accounts`, which maps users to system accounts, such as {ada: alovelace}. To map every user to the account with the same name, use {\"*\": \"*\"}",
                         "carrel.yaml:4:80: error: apps.c.accounts contains \"A da\", which is not a valid user name",
                         "carrel.yaml:4:80: error: apps.c.accounts contains \"-r\", which is not a valid system account name",
                         "carrel.yaml:5:32: error: apps.d.accounts can only be used when rserver is set to the address of a running RStudio Server",
                         "carrel.yaml:6:41: error: apps.e.rserver can only be used for apps of kind rstudio that are not services",
-                        "carrel.yaml:7:31: error: apps.f.rserver must be a socket path (www-socket) or a loopback port, such as /run/rstudio-server/rserver.sock or 127.0.0.1:8787, not \"127.0.0.1:99999\"");
+                        "carrel.yaml:7:31: error: apps.f.rserver must be the path of RStudio Server's socket (its www-socket option) or a loopback port, such as /run/rstudio-server/rserver.sock or 127.0.0.1:8787, not \"127.0.0.1:99999\"");
     }
 
     @Test
@@ -561,7 +561,7 @@ class SettingsProblemsTest {
                         "carrel.yaml:1:47: error: sessions.pam-service must be the name of a file in /etc/pam.d, such as carrel, not \"../su\"");
         assertThat(said("sessions: {pam-service: carrel}"))
                 .containsExactly(
-                        "carrel.yaml:1:25: error: sessions.pam-service requires sessions.accounts, which maps users to system accounts");
+                        "carrel.yaml:1:25: error: sessions.pam-service requires the setting `sessions.accounts`, which maps users to system accounts");
     }
 
     @Test
@@ -618,12 +618,12 @@ class SettingsProblemsTest {
                 """))
                 .containsExactly(
                         "carrel.yaml:2:28: error: apps.a.warm can only be used for the app kinds shiny and"
-                                + " web, because sessions of other kinds must know their user when they start",
+                                + " web, because sessions of other kinds cannot start before their user is known",
                         "carrel.yaml:3:39: error: apps.b.warm cannot be used with files: true, because"
-                                + " sessions with a home directory must know their user when they start",
+                                + " sessions with a home directory cannot start before their user is known",
                         "carrel.yaml:4:39: error: apps.c.warm cannot be used for a"
                                 + " service, because service replicas are not started on demand",
-                        "carrel.yaml:5:37: error: apps.d.warm.min-free must be at most max (2), not \"5\"",
+                        "carrel.yaml:5:37: error: apps.d.warm.min-free must be at most the value of `max` (2), not \"5\"",
                         "carrel.yaml:6:32: error: apps.e.warm.ttl must be from 1m to 7d, not \"1s\"",
                         "carrel.yaml:6:36: error: unknown key \"free\" in apps.e.warm",
                         "carrel.yaml:7:26: error: apps.f.warm must be a section, not \"3\"");
@@ -648,10 +648,10 @@ class SettingsProblemsTest {
                         "carrel.yaml:4:27: error: apps.c.seats must be a whole number from 1 to 1000, not \"1001\"",
                         "carrel.yaml:5:67: error: apps.d.seats cannot be used with {prefix} in the"
                                 + " command, because each user of a shared session has a different URL path",
-                        "carrel.yaml:7:69: error: apps.f.seats cannot be used with {user} in a"
-                                + " volume, because the session starts before its user is known",
-                        "carrel.yaml:7:78: error: apps.f.warm cannot be used with {user} in a"
-                                + " volume, because the session starts before its user is known");
+                        "carrel.yaml:7:69: error: apps.f.seats cannot be used when a volume contains"
+                                + " {user}, because the session would start before its user is known",
+                        "carrel.yaml:7:78: error: apps.f.warm cannot be used when a volume contains"
+                                + " {user}, because the session would start before its user is known");
     }
 
     @Test

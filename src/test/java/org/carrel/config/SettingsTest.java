@@ -738,7 +738,7 @@ class SettingsTest {
                 .anyMatch(line -> line.contains("apps.desk.anonymous can only be used for a service"))
                 .anyMatch(line -> line.contains("apps.desk.install can only be used for a service"))
                 .anyMatch(line -> line.contains("apps.desk.host can only be used for a service"))
-                .anyMatch(line -> line.contains("apps.both.trusted cannot be used with host"));
+                .anyMatch(line -> line.contains("apps.both.trusted cannot be used with the `host` setting"));
     }
 
     @Test

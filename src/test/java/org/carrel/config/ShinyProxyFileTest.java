@@ -180,11 +180,11 @@ class ShinyProxyFileTest {
                         "application.yml:29: seats-per-container was not imported: the app has"
                                 + " a per-user volume, so each user needs a separate container",
                         "application.yml:30: websocket-reconnection-mode is not supported"
-                                + " for container apps; pages reconnect automatically if the app is"
-                                + " defined with kind: shiny and a path (also on line 34)",
+                                + " for container apps; for browsers to reconnect automatically, define the app"
+                                + " with `kind: shiny` and a `path` instead of an image (also on line 34)",
                         "application.yml:32: this app has no memory limit, as in ShinyProxy,"
                                 + " so one session can use all available memory; set a limit such as"
-                                + " memory-limit: 4G to stop only the session that exceeds it",
+                                + " memory-limit: 4G, so that Carrel stops only the session that uses too much",
                         "application.yml:35: wrong-key is not supported");
     }
 
@@ -288,7 +288,7 @@ class ShinyProxyFileTest {
                   specs: [{id: a, container-image: a}]
                 """.formatted(signIn));
         assertThat(imported.people()).isEmpty();
-        assertThat(imported.notes().toString()).contains("ShinyProxy ignored it with authentication: " + signIn);
+        assertThat(imported.notes().toString()).contains("ShinyProxy ignored the list when set to authentication: " + signIn);
         assertUsable(imported);
     }
 
@@ -431,7 +431,7 @@ class ShinyProxyFileTest {
                 """);
         assertThat(imported.settings()).contains("groups: [keepers]").doesNotContain("visitors");
         assertThat(said(imported))
-                .anyMatch(note -> note.startsWith("6: this access rule could not work without authentication"));
+                .anyMatch(note -> note.startsWith("6: this access rule could not work in ShinyProxy, because authentication was turned off"));
     }
 
     @Test
@@ -711,7 +711,7 @@ class ShinyProxyFileTest {
                       LAKE: deep
                       environment: [LOG=false]
                 """)))
-                .anyMatch(note -> note.startsWith("1: frame-options was not imported: use each app's embed"))
+                .anyMatch(note -> note.startsWith("1: frame-options was not imported: use each app's `embed`"))
                 .anyMatch(note -> note.startsWith("4: heartbeat-timeout") && note.contains("visitor's session stops"))
                 .anyMatch(note -> note.startsWith("11: environment was not imported"));
     }

@@ -133,7 +133,7 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
                     "could not read the users file, so the previously loaded users stay in effect: "
                             + sentence(trouble));
             if (!unreadable.equals(Optional.of(fault)))
-                LOG.error("users file not loaded file={} {}", file, fault.what());
+                LOG.error("could not load the users file file={} {}", file, fault.what());
             unreadable = Optional.of(fault);
         }
     }
@@ -163,7 +163,7 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
     private UserLines read() throws IOException {
         UserLines read = UserLines.parse(text(file), lines.entries());
         for (Fault fault : read.faults())
-            LOG.warn("invalid line in users file ignored file={} line={} {}", file, fault.line(), fault.what());
+            LOG.warn("ignored an invalid line in the users file file={} line={} {}", file, fault.line(), fault.what());
         LOG.info(
                 "users file loaded file={} users={} faults={}",
                 file,
