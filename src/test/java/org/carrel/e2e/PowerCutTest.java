@@ -31,8 +31,9 @@ import org.junit.jupiter.api.Test;
 @LongScenario("power-cut")
 @Needs({Thing.NAMESPACES, Thing.IPTABLES, Thing.R, Thing.RSYNC, Thing.CHROMIUM})
 class PowerCutTest {
-    /// the next copy is about to be made: the worst moment for a cut
-    private static final Duration COPY_DUE = Duration.ofMinutes(3);
+    /// The worst moment for a power cut is just before the next copy, which is made after three minutes.
+    /// The test polls once a second, so it needs a few seconds in which to see that moment.
+    private static final Duration COPY_DUE = Duration.ofMinutes(3).minusSeconds(3);
     /// the session bar keeps to itself
     private static final String OPEN_BAR = """
             const attach = Element.prototype.attachShadow;

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The scenario `publishing-clients`: real clients publish to three nodes, and each request goes to a different
-/// gateway. The scenario installs each client in its own subdirectory of the parameter `clients`.
+/// gateway. The scenario installs each client in its own subdirectory of the parameter `clients`. The parameter
+/// `rsconnect-python` is the path of an `rsconnect` command to use instead of the one from conda-forge.
 @LongScenario("publishing-clients")
 @Needs({Thing.R, Thing.RSCONNECT, Thing.HAPROXY, Thing.CHROMIUM})
 class PublishingClientsTest {
@@ -250,11 +251,14 @@ class PublishingClientsTest {
 
     private static Said python(Laptop laptop, String... words) throws Exception {
         laptop.environment.put("RSCONNECT_DISABLE_VERSION_CHECK", "1"); // newer ones would ask the internet
-        // conda-forge's build 1.28.2 lacks a module
-        Said version = laptop.run(client("py", "rsconnect"), "version");
-        assumeTrue(version.status() == 0, "rsconnect-python doesn't start: " + version.said());
-        return laptop.run(Stream.concat(Stream.of(client("py", "rsconnect")), Stream.of(words))
-                .toArray(String[]::new));
+        String supplied = System.getProperty("carrel.rsconnect-python");
+        String program = supplied != null ? supplied : client("py", "rsconnect");
+        // Version 1.28.2 from conda-forge lacks the module rsconnect.subprocesses.
+        assumeTrue(
+                supplied != null || laptop.run(program, "version").status() == 0,
+                "rsconnect-python from conda-forge does not start;"
+                        + " install it with pip and supply rsconnect-python=PATH_OF_RSCONNECT");
+        return laptop.run(Stream.concat(Stream.of(program), Stream.of(words)).toArray(String[]::new));
     }
 
     private static Laptop pipeline(PublishClient of) throws Exception {
