@@ -369,7 +369,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         try {
             lock.close();
         } catch (IOException e) {
-            log.warn("could not release the state directory lock cause={}", e.toString());
+            log.warn("could not release the lock on the state directory cause={}", e.toString());
         }
         log.info("agent stopped node={} sessions_left_running={}", node(), drain.live());
     }

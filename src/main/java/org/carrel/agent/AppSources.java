@@ -159,8 +159,8 @@ public final class AppSources implements AppCatalog, Troubles, AutoCloseable {
                 .limit(MOST)
                 .map(it -> new Trouble(
                         "source",
-                        it.getKey() + " is still running from its previous files: " + it.getValue(),
-                        "fix the app's source or prepare setting, or go back to the previous revision"))
+                        it.getKey() + " is still running from its previous files because the update failed: " + it.getValue(),
+                        "correct the setting `source` or `prepare` of the" + " app, or go back to the app's previous revision"))
                 .toList();
     }
 
@@ -183,7 +183,7 @@ public final class AppSources implements AppCatalog, Troubles, AutoCloseable {
                 } catch (RejectedExecutionException closing) {
                     return;
                 } catch (RuntimeException broken) {
-                    log.error("could not check app sources", broken);
+                    log.error("could not check the download sources of the apps", broken);
                 }
                 cadence.sleep(LOOK_EVERY);
             }
@@ -200,7 +200,7 @@ public final class AppSources implements AppCatalog, Troubles, AutoCloseable {
             } catch (InterruptedException closing) {
                 Thread.currentThread().interrupt();
             } catch (RuntimeException broken) {
-                log.error("could not check app source app={}", app.id(), broken);
+                log.error("could not check the download source of an app app={}", app.id(), broken);
             } finally {
                 busy.remove(app.id());
             }

@@ -116,7 +116,7 @@ final class EffectRunner implements AutoCloseable {
                 }
             });
         } catch (RejectedExecutionException e) {
-            log.info("background task postponed until the next start of Carrel session={}", id);
+            log.info("postponed a background task until Carrel is restarted session={}", id);
         }
     }
 }

@@ -123,7 +123,7 @@ final class Installation {
             Thread.currentThread().interrupt();
             failure = Optional.of("the install command was interrupted");
         } finally {
-            log.info("service install finished app={} failure=\"{}\" output={}", app, failure.orElse(""), output);
+            log.info("the install command of a service finished app={} failure=\"{}\" output={}", app, failure.orElse(""), output);
             over = true;
         }
     }

@@ -34,7 +34,7 @@ record LastUseFile(Duration sinceInput, Duration sinceBusy) {
             return JUST_NOW;
         } catch (IOException | NumberFormatException broken) {
             log.warn(
-                    "could not read when a session was last used, restarting its idle timer file={} cause={}",
+                    "could not read the time when a session was last used, so the" + " session's idle timer starts again file={} cause={}",
                     directory,
                     broken);
         }

@@ -37,11 +37,11 @@ final class OrphanWorkloads implements Troubles {
                 .orElseGet(OptionalLong::empty);
         return new Trouble(
                 "orphan",
-                "a workload of session " + id + " is running but has no session record"
+                "a process or container of session " + id + " is running but has no session record"
                         + (pid.isPresent() ? ", pid " + pid.getAsLong() : ""),
                 pid.isPresent()
                         ? "inspect the process (ps -fp " + pid.getAsLong() + "), then stop it manually (kill "
                                 + pid.getAsLong() + "); its log is " + agentParts.logPath(handle, id)
-                        : "find the workload by its handle " + handle + ", then stop it manually");
+                        : "find the process or container by its identifier " + handle + ", then stop it manually");
     }
 }

@@ -153,8 +153,7 @@ final class ParentKeeper implements Troubles, AutoCloseable {
                 .ifPresent(why -> all.add(new Trouble(
                         "fork",
                         "sessions of " + app + " start without forking, because " + why,
-                        "open connections in the server function or in onStart, not"
-                                + " while the app is loading; or set start: ordinary"))));
+                        "change the app so that it opens connections in its server function or in onStart, not" + " while it is loading. Alternatively, turn off forking with the setting `start: ordinary`"))));
         return all.stream().limit(Troubles.MOST).toList();
     }
 
@@ -168,7 +167,7 @@ final class ParentKeeper implements Troubles, AutoCloseable {
                 try {
                     any = look(node);
                 } catch (RuntimeException broken) {
-                    log.error("could not check parent processes", broken);
+                    log.error("could not check the parent processes from which sessions are forked", broken);
                 }
                 Thread.sleep(any ? LOOK_EVERY : cadence.pause(REST));
             }

@@ -46,7 +46,7 @@ final class ReadinessProbe {
             ByteBuffer said = ByteBuffer.allocate(bytes);
             while (said.hasRemaining())
                 if (channel.read(said) < 0)
-                    throw new IOException("the app closed the connection before sending its greeting");
+                    throw new IOException("the app closed the connection before sending its greeting message");
             return new String(said.array(), StandardCharsets.ISO_8859_1);
         }
     }

@@ -99,7 +99,7 @@ final class SessionStop {
             if (!isWoken(workload.handle(), sessionRuntime)) return true;
             log.info("session resumed while it was being stopped session={} round={}", id, round);
         }
-        log.warn("workload keeps being resumed from outside Carrel, leaving it running session={}", id);
+        log.warn("gave up stopping a session, because something outside Carrel keeps resuming it session={}", id);
         return true;
     }
 
@@ -167,7 +167,7 @@ final class SessionStop {
 
     /// A launch that came too late.
     void discard(SessionId id, Workload workload) throws InterruptedException {
-        log.warn("killing a workload that launched too late session={}", id);
+        log.warn("killing the process or container of a session because it started too late session={}", id);
         signal(workload.handle(), Signal.KILL);
         endsWithin(KILL_PATIENCE, workload.handle());
         clean(id, workload.handle());
@@ -220,7 +220,7 @@ final class SessionStop {
             try {
                 ReadinessProbe.ask("POST", record.endpoint(), path, agentParts.inject(record));
             } catch (IOException e) {
-                log.info("graceful stop request failed session={} cause={}", record.id(), e.toString());
+                log.info("could not ask a session to shut down gracefully session={} cause={}", record.id(), e.toString());
             }
         });
         if (!asking.join(patience.compareTo(STEP_MOST) < 0 ? patience : STEP_MOST)) asking.interrupt();
@@ -281,7 +281,7 @@ final class SessionStop {
             for (Path file : files) Files.deleteIfExists(file);
             Files.deleteIfExists(directory);
         } catch (NotDirectoryException e) {
-            log.warn("socket directory path is not a directory session={} path={}", id, directory);
+            log.warn("the path for a session's socket directory exists but is not a directory session={} path={}", id, directory);
         } catch (IOException e) {
             log.warn("could not remove socket session={} cause={}", id, e.toString());
         }

@@ -42,7 +42,7 @@ final class StartTimes {
         } catch (NoSuchFileException e) {
             log.debug("no starts remembered yet file={}", file);
         } catch (IOException | RuntimeException e) {
-            log.warn("could not read the recorded start times file={} cause={}", file, e.toString());
+            log.warn("could not read the recorded startup durations of sessions file={} cause={}", file, e.toString());
         }
         return usual;
     }
@@ -89,7 +89,7 @@ final class StartTimes {
         try {
             AtomicFile.replace(file, text.getBytes(StandardCharsets.US_ASCII));
         } catch (IOException e) {
-            log.warn("could not save the recorded start times file={} cause={}", file, e.toString());
+            log.warn("could not save the recorded startup durations of sessions file={} cause={}", file, e.toString());
         }
     }
 }

@@ -48,6 +48,6 @@ final class ChunkedBody extends InputStream {
         done = true;
         int trailers = 0;
         while (!HttpExchange.line(in, maxLine).isEmpty())
-            if (++trailers > 100) throw new IOException("the response has too many trailers");
+            if (++trailers > 100) throw new IOException("the response has too many HTTP trailer fields");
     }
 }

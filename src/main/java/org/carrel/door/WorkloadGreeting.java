@@ -86,7 +86,7 @@ final class WorkloadGreeting implements WorkloadDial.Caller {
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            fail(new IOException("it hung up before it had greeted"));
+            fail(new IOException("the session closed the connection before sending its greeting message"));
         }
 
         @Override

@@ -77,7 +77,7 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
                             .count()
                     >= MOVES_AT_ONCE)
                 return new Answer.Refused<>(
-                        "too many homes are being moved to " + homes.me() + "; wait until a move has finished");
+                        "too many home directories are being moved to " + homes.me() + "; wait until a move has finished");
             Move present = moves.get(user);
             if (present != null && present.state() == Move.State.COPYING) return new Answer.Done<>(present);
             begun = new Move(user, from, homes.me(), Move.State.COPYING, 0, "", time.instant());
@@ -107,7 +107,7 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
             over(move, Move.State.DONE, bytes.get(), "");
         } catch (IOException | RuntimeException failed) {
             log.warn(
-                    "could not move home user={} to={} bytes={} cause={}",
+                    "could not move a home directory user={} to={} bytes={} cause={}",
                     move.user(),
                     move.to(),
                     bytes,
@@ -141,8 +141,7 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
             old.arrived(user, entry);
         } catch (IOException silent) {
             log.warn(
-                    "could not notify the previous node of a home move, so"
-                            + " its old files were not set aside user={} cause={}",
+                    "moved a home directory, but could not notify the node it came from; the old" + " files are still in their original place on that node user={} cause={}",
                     user,
                     silent.toString());
         }
@@ -190,7 +189,7 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
         }
         String name = UUID.randomUUID().toString();
         homeArchives.put(name, HomeArchive.pack(user, to, files));
-        log.info("sending home to another node user={} to={}", user, to);
+        log.info("sending a home directory to another node user={} to={}", user, to);
         return new Answer.Done<>(name);
     }
 
@@ -198,7 +197,7 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
     public Piece piece(String parcel, long number) throws IOException, InterruptedException {
         HomeArchive known = homeArchives.get(parcel);
         if (known == null)
-            throw new IOException("the home archive no longer exists on this node; start the move again");
+            throw new IOException("the archive of the home directory no longer exists on this node; start the move again");
         return known.piece(number);
     }
 
@@ -213,7 +212,7 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
         homeArchives.forEach((name, parcel) -> {
             if (parcel.silence().compareTo(ABANDONED) < 0) return;
             log.warn(
-                    "home move canceled because the receiving node stopped reading user={} to={}",
+                    "canceled moving a home directory because the receiving" + " node stopped reading the data user={} to={}",
                     parcel.user(),
                     parcel.to());
             end(parcel.user());

@@ -122,7 +122,7 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
         if (transfers.values().stream().anyMatch(one -> one.user().equals(user)))
             return Optional.of("the home directory of " + user + " is already being copied");
         if (transfers.size() >= TRANSFERS_MOST)
-            return Optional.of("too many homes are already being copied to the node");
+            return Optional.of("too many home directories are already being copied to the node");
         return obstacle()
                 .or(() -> list.hasRoomFor(user)
                         ? Optional.empty()
@@ -143,7 +143,7 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
             String missing = files.receive(user, limits.bytesPerSecond(), from, to);
             list.put(new Replica(user, home, began, missing));
             log.info(
-                    "home replica written user={} home={} took_ms={} missing=\"{}\"",
+                    "wrote the replica of a home directory user={} home={} took_ms={} missing=\"{}\"",
                     user,
                     home,
                     Duration.between(began, time.instant()).toMillis(),
@@ -160,7 +160,7 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
                     user,
                     old,
                     isAnything ? Optional.of(new Returned(user, old, time.instant(), directory)) : Optional.empty());
-            log.info("received files from the user's previous home user={} from={} differ={}", user, old, isAnything);
+            log.info("received files from the node that previously stored a" + " user's home directory user={} from={} differ={}", user, old, isAnything);
         });
     }
 
@@ -226,7 +226,7 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
         homes.restored(user);
         list.becomesHome(replica.get());
         log.info(
-                "home restored from its replica user={} from={} at={}",
+                "restored a home directory from its replica user={} from={} at={}",
                 user,
                 replica.get().home(),
                 replica.get().at());
@@ -255,7 +255,7 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
             if (!isHere && !isReplaced) continue;
             list.remove(replica.user());
             files.discard(replica.user());
-            log.info("home replica deleted user={} home={}", replica.user(), replica.home());
+            log.info("deleted the replica of a home directory user={} home={}", replica.user(), replica.home());
         }
     }
 

@@ -52,7 +52,7 @@ final class ReplicaList {
             Files.readAllLines(file).forEach(this::read);
         } catch (IOException unreadable) {
             log.error(
-                    "could not read the list of home replicas, they will be created again file={} cause={}",
+                    "could not read the list of home directory replicas, so the" + " replicas will be created again file={} cause={}",
                     file,
                     unreadable.toString());
         }
@@ -69,7 +69,7 @@ final class ReplicaList {
             else if (words[0].equals(RESTORED)) add(new Replica(user, home, at, rest));
             else replicas.put(user, new Replica(user, home, at, rest));
         } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException senseless) {
-            log.error("ignored an invalid line in the list of home replicas file={} line=\"{}\"", file, line);
+            log.error("ignored an invalid line in the list of home directory replicas file={} line=\"{}\"", file, line);
         }
     }
 
@@ -128,8 +128,7 @@ final class ReplicaList {
             write();
         } catch (IOException full) {
             log.error(
-                    "could not record that a home was restored, the"
-                            + " record will be lost on restart user={} cause={}",
+                    "could not record on disk that a home directory was restored, so the" + " record will be lost when Carrel restarts user={} cause={}",
                     replica.user(),
                     full.toString());
         }

@@ -110,7 +110,7 @@ public final class Replicator implements Troubles, AutoCloseable {
         try {
             look();
         } catch (IOException | RuntimeException failed) {
-            log.warn("could not check home replicas cause={}", failed.toString());
+            log.warn("could not check the replicas of home directories cause={}", failed.toString());
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         }
@@ -214,7 +214,7 @@ public final class Replicator implements Troubles, AutoCloseable {
 
     private String whyNobody() {
         return heard.isEmpty()
-                ? "no other node that stores replicas is responding"
+                ? "none of the other nodes that store replicas is responding"
                 : heard.entrySet().stream()
                         .map(one -> one.getKey() + ": "
                                 + one.getValue().kept().full().orElse(""))
@@ -234,7 +234,7 @@ public final class Replicator implements Troubles, AutoCloseable {
             boolean isFirst = failures.put(user, to + ": " + failed.getMessage()) == null;
             // a whole pause more would double the age of the replica; what fails again has one
             if (isFirst) began.remove(user);
-            log.warn("could not replicate home user={} to={} cause={}", user, to, failed.toString());
+            log.warn("could not replicate a home directory user={} to={} cause={}", user, to, failed.toString());
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         } finally {
@@ -259,7 +259,7 @@ public final class Replicator implements Troubles, AutoCloseable {
                         "files",
                         "could not replicate the files of " + some(one.getValue()) + " to a second node: "
                                 + one.getKey(),
-                        "Carrel will retry; check the disks and logs of both nodes, and run carrel home"))
+                        "Carrel will retry. Check the disks and logs of both nodes, and run" + " the command `carrel home` to see the state of the replicas"))
                 .toList();
     }
 

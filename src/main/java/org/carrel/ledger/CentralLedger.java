@@ -105,7 +105,7 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
     boolean attempt() {
         try {
             copy();
-            if (trouble.isPresent()) log.info("copying to the ledger database resumed database={}", central.name());
+            if (trouble.isPresent()) log.info("resumed copying usage records to the ledger database database={}", central.name());
             trouble = Optional.empty();
             return true;
         } catch (SQLException | LinkageError away) {
@@ -120,7 +120,7 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
     private boolean waits(String why) {
         if (trouble.isEmpty())
             log.warn(
-                    "ledger database is unavailable, keeping rows on this node database={} cause=\"{}\"",
+                    "the ledger database is unavailable, so new rows are kept" + " on this node for now database={} cause=\"{}\"",
                     central.name(),
                     why);
         trouble = Optional.of("could not write to the ledger database " + central.name() + ": " + why + "; " + behind
@@ -141,7 +141,7 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
                 long mark = Math.min(copied, mark(to, file));
                 if (mark < copied) {
                     behind = Versions.countAfter(from, mark);
-                    log.info("ledger database is missing rows, copying them again rows={}", behind);
+                    log.info("the ledger database is missing rows; copying them again from this node rows={}", behind);
                 }
                 long newest = Versions.newest(from);
                 to.setAutoCommit(false);

@@ -137,7 +137,7 @@ public final class LocalBooks implements AutoCloseable {
                 runs.forEach(unwrittenRuns::remove);
                 arrivals.forEach(unwrittenArrivals::remove);
             }
-            if (trouble.isPresent()) log.info("writing to the ledger resumed rows={}", batch.size());
+            if (trouble.isPresent()) log.info("resumed writing to the usage ledger rows={}", batch.size());
             trouble = Optional.empty();
             forgetOld(writing);
         } catch (SQLException | RuntimeException | LinkageError e) {
@@ -214,7 +214,7 @@ public final class LocalBooks implements AutoCloseable {
         close();
         String why = Books.why(cause);
         String what = "could not write to the ledger " + books.name() + ": " + why;
-        if (trouble.isEmpty()) log.warn("could not write to the ledger, keeping rows in memory cause=\"{}\"", why);
+        if (trouble.isEmpty()) log.warn("could not write to the ledger, so new rows are kept in memory for now cause=\"{}\"", why);
         trouble = Optional.of(what);
         return new IOException(what, cause);
     }

@@ -78,7 +78,7 @@ final class ServiceLaunch {
             Thread.currentThread().interrupt();
             say(
                     What.SHORT,
-                    "interrupted because this node is shutting down; launch the service again from another node");
+                    "the launch was interrupted because this node is shutting" + " down; launch the service again from another node");
         } catch (RuntimeException broken) {
             log.error("service launch failed unexpectedly app={}", app, broken);
             say(What.SHORT, "an internal error occurred; check this node's log");
@@ -168,7 +168,7 @@ final class ServiceLaunch {
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_EVERY_MILLIS);
         }
-        return Optional.of("did not have the replica ready within " + START_MOST.toMinutes() + " min");
+        return Optional.of("did not finish starting the replica within " + START_MOST.toMinutes() + " min");
     }
 
     private boolean end(NodeName node) throws InterruptedException {

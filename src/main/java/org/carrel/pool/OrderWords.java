@@ -72,7 +72,7 @@ public final class OrderWords {
                 case "ask" -> new MachineOrder.Ask();
                 case "claim" ->
                     new MachineOrder.Claim(
-                            who.orElseThrow(() -> new IllegalArgumentException("a claim must specify a user")));
+                            who.orElseThrow(() -> new IllegalArgumentException("a request to assign a machine must specify a user")));
                 case "retire" -> new MachineOrder.Retire(who, Duration.ofSeconds(unused), rests);
                 default -> throw new IllegalArgumentException("unknown command for the machine's agent");
             };

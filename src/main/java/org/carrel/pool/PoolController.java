@@ -204,7 +204,7 @@ final class PoolController implements AutoCloseable {
     private void beginAgain(long epoch) {
         if (isBeginning) return;
         isBeginning = true;
-        log.info("a newer pool manager was detected, continuing alongside it pool={} epoch={}", name(), epoch);
+        log.info("detected a newer manager for this pool; both managers will keep running pool={} epoch={}", name(), epoch);
         begin(() -> {
             List<Run> month = month();
             post(() -> {
@@ -224,7 +224,7 @@ final class PoolController implements AutoCloseable {
             Thread.currentThread().interrupt();
         } catch (IOException unread) {
             log.warn(
-                    "could not read the ledger, this month's cost will be underestimated pool={} cause=\"{}\"",
+                    "could not read the usage ledger, so this month's cost" + " will be underestimated pool={} cause=\"{}\"",
                     name(),
                     unread.toString());
         }
@@ -290,7 +290,7 @@ final class PoolController implements AutoCloseable {
         if (now.equals(trouble)) return;
         trouble = now;
         if (now.isPresent()) log.warn("could not list the pool's machines pool={} cause=\"{}\"", name(), now.get());
-        else log.info("listing the pool's machines works again pool={}", name());
+        else log.info("the pool's machines can be listed again pool={}", name());
     }
 
     private void listed(List<Found> found, Instant asked) {

@@ -390,7 +390,7 @@ public final class NodeServer implements Calls, AutoCloseable {
         MembershipClaim asker = said.claim();
         if (!asker.node().equals(peer.node()))
             throw new IllegalArgumentException(
-                    "the membership information belongs to a different node than the caller");
+                    "the calling node sent membership information that belongs to a different node");
         return ClaimInfo.of(claims.answer(asker));
     }
 

@@ -40,7 +40,7 @@ final class RemoteLeases implements AutoCloseable {
         sweep();
         if (held.size() >= MOST) {
             lease.close();
-            throw new IllegalArgumentException("the request lists too many leases");
+            throw new IllegalArgumentException("the gateways of other nodes are already holding the" + " maximum number of connections to sessions on this node");
         }
         byte[] bytes = new byte[12];
         random.nextBytes(bytes);

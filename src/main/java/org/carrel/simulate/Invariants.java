@@ -94,8 +94,7 @@ final class Invariants {
         if (live > spec.places() || committed.memoryBytes() > spec.gib() * Host.GIB)
             fail(
                     "P1",
-                    agent.host.name + " is over capacity: it runs " + live + " sessions that reserve " + committed
-                            + ", but its size is " + spec);
+                    agent.host.name + " is over capacity: it runs " + live + " sessions that reserve " + committed + ", but its capacity is only " + spec);
     }
 
     private void watchReservation(SimulatedAgent agent, Session session) {
@@ -104,7 +103,7 @@ final class Invariants {
         if (agent.now().isAfter(since.plus(limit)))
             fail(
                     "P4",
-                    session.id() + " has been reserved since " + since + " and has still not expired at "
+                    session.id() + " was reserved at " + since + ", and the reservation has still not expired at "
                             + agent.now());
     }
 
@@ -157,8 +156,7 @@ final class Invariants {
                                 && gateway.toldFor(other, reserve.key()) - promises.underWay(reserve.token()) > TOLD)
                             fail(
                                     "P7",
-                                    reserve.key() + " was started on " + agent.host.name + " by gateway "
-                                            + gateway.number + ", which knew that the session was already running on "
+                                    reserve.key() + " was started on " + agent.host.name + " by gateway " + gateway.number + ", although the gateway knew that the session was already running on "
                                             + other.name);
     }
 

@@ -96,7 +96,7 @@ final class PoolInvariants {
         if (next.plan().coming() + next.plan().free() > 0 && next.plan().warm() < least)
             fail(
                     "P17",
-                    "manager " + manager.number + " planned fewer warm machines than the minimum: "
+                    "pool manager " + manager.number + " planned to keep fewer machines ready than the minimum: "
                             + next.plan().sentence());
         if (event instanceof PoolEvent.Retire) return; // an administrator may
         boolean letsGo = step.effects().stream()
@@ -112,8 +112,7 @@ final class PoolInvariants {
         if (letsGo && free < next.plan().warm())
             fail(
                     "P17",
-                    "manager " + manager.number + " released a machine, which leaves fewer free machines (" + free
-                            + ") than planned: " + next.plan().sentence());
+                    "pool manager " + manager.number + " released a machine, so fewer machines are free (" + free + ") than it planned: " + next.plan().sentence());
     }
 
     /// In the calm; what is wrong for a moment is a change under way.
@@ -152,7 +151,7 @@ final class PoolInvariants {
                 .filter(why -> why.contains("never got ready") || why.contains("this month has cost"))
                 .isPresent();
         if (isFull || isHindered) return wrong;
-        if (old > 0) wrong.put("image", old + " free machines still have an outdated image");
+        if (old > 0) wrong.put("image", old + " free machines still run an outdated machine image");
         if (free < least) wrong.put("P10", free + " machines are free, but the minimum is " + least);
         for (PoolUsers.Person person : world.users.people.values())
             if (person.waits()) wrong.put("rest", person.id + " is still waiting for a machine");
@@ -180,7 +179,7 @@ final class PoolInvariants {
                                                 .abs()
                                                 .compareTo(Duration.ofSeconds(1))
                                         <= 0)
-                        .isEmpty()) fail("P14", "the usage ledger has the wrong entry " + entered + " for " + run);
+                        .isEmpty()) fail("P14", "the usage ledger does not match what happened: the ledger contains " + entered + ", but the machine's actual run was " + run);
             }
     }
 }

@@ -38,7 +38,7 @@ final class SimulatedCopy {
         if (serves.size() > seats)
             Invariants.fail(
                     "P12",
-                    "replica " + number + " has " + seats + " seats, but the number of connected clients is "
+                    "replica " + number + " allows at most " + seats + " connections, but the number of connected clients is "
                             + serves.size());
         if (serves.size() == seats) roomSince = Long.MAX_VALUE;
         return true;

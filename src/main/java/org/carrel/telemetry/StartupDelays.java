@@ -35,7 +35,7 @@ final class StartupDelays extends TurboFilter {
             @Nullable Throwable thrown) {
         if (level != Level.WARN || format == null || !format.contains(DELAYED)) return FilterReply.NEUTRAL;
         if (nanos.getAsLong() - started >= STARTUP.toNanos()) return FilterReply.NEUTRAL;
-        logger.info("sent a cluster heartbeat late while starting");
+        logger.info("a cluster heartbeat was sent late while this node was starting");
         return FilterReply.DENY;
     }
 }

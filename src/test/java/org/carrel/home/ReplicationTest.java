@@ -364,8 +364,8 @@ class ReplicationTest {
         assertThat(n1.replicator.present())
                 .singleElement()
                 .satisfies(trouble -> assertThat(trouble.what())
-                        .isEqualTo("could not replicate the files of ada to a second node: no other node that"
-                                + " stores replicas is responding"));
+                        .isEqualTo("could not replicate the files of ada to a second node: none of the other nodes"
+                                + " that store replicas is responding"));
     }
 
     @Test

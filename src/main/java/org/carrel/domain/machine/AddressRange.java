@@ -14,7 +14,7 @@ public record AddressRange(int size, BigInteger address, int bits) {
         require(size == 4 || size == 16, "an IP address must have 4 or 16 bytes, not " + size);
         require(
                 bits >= 0 && bits <= size * 8,
-                "a prefix of " + bits + " bits is invalid for an address of " + size + " bytes");
+                "a network prefix of " + bits + " bits is invalid for an IP address of " + size + " bytes");
     }
 
     public static AddressRange of(byte[] address, int bits) {

@@ -66,7 +66,7 @@ public final class ClusterFormation {
             return new Move.Join(
                     member.claim().address(), member.claim().island().orElseThrow());
         if (known.echoAwaited() && known.looking().compareTo(ECHO_MOST) < 0)
-            return new Move.Wait("the echo of this node's own announcement");
+            return new Move.Wait("this node to receive its own mDNS announcement");
         if (known.quiet().compareTo(QUIET) < 0) return new Move.Wait("more nodes to be discovered");
         for (Entry<Candidate, Asked> candidate : known.candidates().entrySet())
             if (unheard(candidate.getValue(), known)) return new Move.Wait("a response from " + candidate.getKey());

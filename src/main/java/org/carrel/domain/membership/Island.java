@@ -14,9 +14,9 @@ public record Island(String id, int reachable, String oldest, Set<String> member
     public static final int MEMBERS_MOST = 1000;
 
     public Island {
-        require(!id.isEmpty() && id.length() <= 64, "an island ID must have 1 to 64 characters");
-        require(reachable >= 1, "an island must have at least one reachable member");
-        require(members.size() <= MEMBERS_MOST, "an island can have at most " + MEMBERS_MOST + " members");
+        require(!id.isEmpty() && id.length() <= 64, "the ID of a cluster partition must have 1 to 64 characters");
+        require(reachable >= 1, "a cluster partition must have at least one reachable member");
+        require(members.size() <= MEMBERS_MOST, "a cluster partition can have at most " + MEMBERS_MOST + " members");
         members = Set.copyOf(members);
     }
 

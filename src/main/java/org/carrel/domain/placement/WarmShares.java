@@ -26,7 +26,7 @@ public final class WarmShares {
             KnownNodes knownNodes, PlacementRequest placementRequest, Warm warm, Instant now) {
         require(
                 placementRequest.key().owner().is(Role.WARM),
-                "not the key of a warm session: " + placementRequest.key());
+                "this session key does not belong to a warm (pre-started) session: " + placementRequest.key());
         int wanted = warm.wanted(used(knownNodes, placementRequest.key().app()), now);
         // in the order of the app, which decides between equals: else every app would begin at the same node
         Map<NodeName, NodeLoad> loads = new LinkedHashMap<>(); // told without the warm sessions there are

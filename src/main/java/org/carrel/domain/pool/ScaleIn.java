@@ -48,7 +48,7 @@ final class ScaleIn {
                         rules,
                         slots,
                         slot,
-                        "the pool had " + tooMany + " more than it needed for "
+                        "the pool had more machines than it needed (" + tooMany + " too many) for "
                                 + DurationFormat.words(Duration.between(since, now))));
         return Optional.of(since);
     }

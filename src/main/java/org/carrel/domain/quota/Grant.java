@@ -27,9 +27,9 @@ public record Grant(String id, UserId user, Duration time, int sessions, Instant
         require(id.matches("[a-z0-9]{1,16}"), "invalid grant ID: " + id);
         require(
                 !time.isNegative() && time.compareTo(TIME_MOST) <= 0,
-                "a grant can add at most 60 days of session time per week");
-        require(sessions >= 0 && sessions <= SESSIONS_MOST, "a grant can add at most " + SESSIONS_MOST + " sessions");
-        require(time.isPositive() || sessions > 0, "a grant must add time, sessions, or both");
+                "a quota increase can add at most 60 days of session time per week");
+        require(sessions >= 0 && sessions <= SESSIONS_MOST, "a quota increase can add at most " + SESSIONS_MOST + " sessions");
+        require(time.isPositive() || sessions > 0, "a quota increase must add session time, sessions, or both");
     }
 
     /// What is to be remembered.
