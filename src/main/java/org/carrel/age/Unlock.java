@@ -31,8 +31,8 @@ public sealed interface Unlock {
                 throw new IllegalArgumentException("the file header has invalid scrypt parameters");
             int logN = Integer.parseInt(arguments[1]);
             if (logN > SCRYPT_LOG_N_MOST)
-                throw new IllegalArgumentException(
-                        "decrypting this file requires more memory than" + " Carrel allows; decrypt it with the `age` command");
+                throw new IllegalArgumentException("decrypting this file requires more memory than"
+                        + " Carrel allows; decrypt it with the `age` command");
             return Ciphers.unwrap(Lock.stretched(words, Stanza.bytes(arguments[0]), logN), stanza.body());
         }
     }

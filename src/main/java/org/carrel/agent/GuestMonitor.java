@@ -91,7 +91,11 @@ final class GuestMonitor {
         try {
             return launcher.guests();
         } catch (IOException unseen) {
-            log.warn("could not list the users who signed in to an app directly" + " instead of through Carrel launcher={} cause={}", launcher.name(), unseen.toString());
+            log.warn(
+                    "could not list the users who signed in to an app directly"
+                            + " instead of through Carrel launcher={} cause={}",
+                    launcher.name(),
+                    unseen.toString());
             return List.of();
         }
     }

@@ -33,7 +33,8 @@ record HungFiles(AgentParts agentParts) implements Troubles {
                 .map(path -> new Trouble(
                         "files",
                         "the disk or file server for " + path + " is not responding",
-                        "check the disk or file server. Apps that need these files" + " cannot start until it responds; other apps are not affected"))
+                        "check the disk or file server. Apps that need these files"
+                                + " cannot start until it responds; other apps are not affected"))
                 .toList();
     }
 }

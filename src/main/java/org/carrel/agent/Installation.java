@@ -123,7 +123,11 @@ final class Installation {
             Thread.currentThread().interrupt();
             failure = Optional.of("the install command was interrupted");
         } finally {
-            log.info("the install command of a service finished app={} failure=\"{}\" output={}", app, failure.orElse(""), output);
+            log.info(
+                    "the install command of a service finished app={} failure=\"{}\" output={}",
+                    app,
+                    failure.orElse(""),
+                    output);
             over = true;
         }
     }

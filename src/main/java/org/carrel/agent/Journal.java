@@ -133,15 +133,24 @@ final class Journal {
             before = Long.parseLong(
                     Files.readString(epochFile, StandardCharsets.US_ASCII).trim());
         } catch (NoSuchFileException e) {
-            log.info("the file that counts this node's restarts was not found; assuming" + " that the node is starting for the first time epoch_file={}", epochFile);
+            log.info(
+                    "the file that counts this node's restarts was not found; assuming"
+                            + " that the node is starting for the first time epoch_file={}",
+                    epochFile);
         } catch (IOException | NumberFormatException e) {
-            log.warn("could not read the file that counts this node's restarts file={} cause={}", epochFile, e.toString());
+            log.warn(
+                    "could not read the file that counts this node's restarts file={} cause={}",
+                    epochFile,
+                    e.toString());
         }
         try {
             AtomicFile.replace(epochFile, Long.toString(before + 1).getBytes(StandardCharsets.US_ASCII));
         } catch (IOException e) {
             unwritten.accept(e);
-            log.warn("could not write the file that counts this node's restarts file={} cause={}", epochFile, e.toString());
+            log.warn(
+                    "could not write the file that counts this node's restarts file={} cause={}",
+                    epochFile,
+                    e.toString());
         }
         return before + 1;
     }
@@ -161,7 +170,10 @@ final class Journal {
         good.ifPresent(record -> {
             try {
                 write(record);
-                log.warn("repaired a session record from its other copy session={} from={}", id, first.isPresent() ? RECORD : COPY);
+                log.warn(
+                        "repaired a session record from its other copy session={} from={}",
+                        id,
+                        first.isPresent() ? RECORD : COPY);
             } catch (IOException e) {
                 log.warn("could not repair session record session={} cause={}", id, e.toString());
             }

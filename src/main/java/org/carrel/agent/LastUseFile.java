@@ -34,7 +34,8 @@ record LastUseFile(Duration sinceInput, Duration sinceBusy) {
             return JUST_NOW;
         } catch (IOException | NumberFormatException broken) {
             log.warn(
-                    "could not read the time when a session was last used, so the" + " session's idle timer starts again file={} cause={}",
+                    "could not read the time when a session was last used, so the"
+                            + " session's idle timer starts again file={} cause={}",
                     directory,
                     broken);
         }

@@ -35,7 +35,8 @@ final class NodeDrain {
     static NodeState.Step asBefore(AgentParts agentParts, NodeState.Step start, Instant now) {
         if (!agentParts.journal().isDrained()) return start;
         log.warn(
-                "this node was drained before the restart and still accepts no new" + " sessions node={} next=\"undrain the node to allow new sessions\"",
+                "this node was drained before the restart and still accepts no new"
+                        + " sessions node={} next=\"undrain the node to allow new sessions\"",
                 agentParts.settings().node());
         NodeState.Step drained = start.next().on(new NodeEvent.Drain(true), now);
         List<NodeEffect> effects = new ArrayList<>(start.effects());
@@ -49,13 +50,17 @@ final class NodeDrain {
             agentParts.journal().drained(on);
         } catch (IOException e) {
             log.error(
-                    "could not save whether this node is drained, so the change" + " will be lost when Carrel restarts node={} on={} cause={}",
+                    "could not save whether this node is drained, so the change"
+                            + " will be lost when Carrel restarts node={} on={} cause={}",
                     agentParts.settings().node(),
                     on,
                     e.toString());
         }
         authority.ask(new NodeEvent.Drain(on));
-        log.info("draining of this node was turned on or off node={} on={}", agentParts.settings().node(), on);
+        log.info(
+                "draining of this node was turned on or off node={} on={}",
+                agentParts.settings().node(),
+                on);
     }
 
     /// See `Agent.takeNoMore`.

@@ -149,11 +149,15 @@ final class ParentKeeper implements Troubles, AutoCloseable {
     @Override
     public List<Trouble> present() {
         List<Trouble> all = new ArrayList<>();
-        attempts.forEach((app, attempt) -> attempt.refusal()
-                .ifPresent(why -> all.add(new Trouble(
-                        "fork",
-                        "sessions of " + app + " start without forking, because " + why,
-                        "change the app so that it opens connections in its server function or in onStart, not" + " while it is loading. Alternatively, turn off forking with the setting `start: ordinary`"))));
+        attempts.forEach(
+                (app, attempt) -> attempt.refusal()
+                        .ifPresent(
+                                why -> all.add(
+                                        new Trouble(
+                                                "fork",
+                                                "sessions of " + app + " start without forking, because " + why,
+                                                "change the app so that it opens connections in its server function or in onStart, not"
+                                                        + " while it is loading. Alternatively, turn off forking with the setting `start: ordinary`"))));
         return all.stream().limit(Troubles.MOST).toList();
     }
 

@@ -26,7 +26,8 @@ record SeatLauncher(Function<SessionId, Path> records) implements Launcher {
 
     @Override
     public Handle launch(LaunchSpec spec) {
-        throw new IllegalStateException("a user's seat in a shared session has no process of its own, so it cannot be launched: " + spec.id());
+        throw new IllegalStateException(
+                "a user's seat in a shared session has no process of its own, so it cannot be launched: " + spec.id());
     }
 
     @Override

@@ -76,7 +76,10 @@ final class ServiceKeeper implements AutoCloseable {
         if (running.isEmpty()) return;
         try {
             agent.change(ServiceMetadata.want(running));
-            log.warn("this node's list of services was lost and has been" + " rebuilt from the services that are running apps={}", running);
+            log.warn(
+                    "this node's list of services was lost and has been"
+                            + " rebuilt from the services that are running apps={}",
+                    running);
         } catch (IOException e) {
             log.error("could not save the list of services apps={} cause=\"{}\"", running, e.toString());
         }

@@ -111,7 +111,8 @@ final class SessionSharing {
         } catch (IOException full) {
             agentParts.disk().failed(full);
             log.warn(
-                    "could not save the session's sharing settings, so they will" + " be lost when Carrel restarts session={} cause={}",
+                    "could not save the session's sharing settings, so they will"
+                            + " be lost when Carrel restarts session={} cause={}",
                     id,
                     full.toString());
         } finally {

@@ -220,7 +220,10 @@ final class SessionStop {
             try {
                 ReadinessProbe.ask("POST", record.endpoint(), path, agentParts.inject(record));
             } catch (IOException e) {
-                log.info("could not ask a session to shut down gracefully session={} cause={}", record.id(), e.toString());
+                log.info(
+                        "could not ask a session to shut down gracefully session={} cause={}",
+                        record.id(),
+                        e.toString());
             }
         });
         if (!asking.join(patience.compareTo(STEP_MOST) < 0 ? patience : STEP_MOST)) asking.interrupt();
@@ -281,7 +284,10 @@ final class SessionStop {
             for (Path file : files) Files.deleteIfExists(file);
             Files.deleteIfExists(directory);
         } catch (NotDirectoryException e) {
-            log.warn("the path for a session's socket directory exists but is not a directory session={} path={}", id, directory);
+            log.warn(
+                    "the path for a session's socket directory exists but is not a directory session={} path={}",
+                    id,
+                    directory);
         } catch (IOException e) {
             log.warn("could not remove socket session={} cause={}", id, e.toString());
         }

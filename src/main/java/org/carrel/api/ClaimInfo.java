@@ -57,7 +57,8 @@ public record ClaimInfo(
                     Optional.ofNullable(island)
                             .map(it -> new Island(it.id(), it.reachable(), it.oldest(), Set.copyOf(it.members()))));
         } catch (NullPointerException missing) {
-            throw new IllegalArgumentException("the node's membership information is missing a required field", missing);
+            throw new IllegalArgumentException(
+                    "the node's membership information is missing a required field", missing);
         }
     }
 }

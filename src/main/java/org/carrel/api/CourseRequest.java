@@ -81,7 +81,8 @@ public record CourseRequest(
             return local.atZone(ZoneId.of(String.valueOf(zone)));
         } catch (DateTimeException unread) {
             throw new IllegalArgumentException(
-                    "begins and zone: these fields must be a local time and a" + " time zone, such as 2026-10-05T09:00 and Europe/Paris",
+                    "begins and zone: these fields must be a local time and a"
+                            + " time zone, such as 2026-10-05T09:00 and Europe/Paris",
                     unread);
         }
     }

@@ -237,7 +237,8 @@ public final class ProviderSignIn {
             return provider.get().signOut(known[1], ours(provider.get()).signedOut());
         } catch (IOException silent) {
             LOG.warn(
-                    "the user signed out of Carrel, but could not be signed out" + " at the identity provider provider={} because=\"{}\"",
+                    "the user signed out of Carrel, but could not be signed out"
+                            + " at the identity provider provider={} because=\"{}\"",
                     known[0],
                     silent.getMessage());
             return Optional.empty();

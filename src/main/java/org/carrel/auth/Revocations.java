@@ -108,7 +108,8 @@ public final class Revocations implements AutoCloseable {
         } catch (IOException failed) {
             if (!WriteFault.isOfDisk(failed)) throw failed;
             LOG.error(
-                    "could not save the list of sign-outs, so these sign-outs will be forgotten" + " when Carrel restarts file={} because=\"{}\" next=\"free up disk space\"",
+                    "could not save the list of sign-outs, so these sign-outs will be forgotten"
+                            + " when Carrel restarts file={} because=\"{}\" next=\"free up disk space\"",
                     file,
                     WriteFault.reason(failed));
         }

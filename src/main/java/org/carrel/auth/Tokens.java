@@ -112,7 +112,10 @@ public final class Tokens {
                     revoked.put(token.digest(), token);
                 return new Tokens(file, clock, log, Map.copyOf(found), Map.copyOf(revoked));
             } catch (IOException | RuntimeException damaged) {
-                throw new IOException(file + " cannot be read; you can delete the file to" + " continue, but deleting the file revokes all tokens", damaged);
+                throw new IOException(
+                        file + " cannot be read; you can delete the file to"
+                                + " continue, but deleting the file revokes all tokens",
+                        damaged);
             }
         }
         return new Tokens(file, clock, log, Map.of(), Map.of());

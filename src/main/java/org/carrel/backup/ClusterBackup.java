@@ -151,8 +151,8 @@ public final class ClusterBackup implements Part {
                     beside.computeIfAbsent(home.node(), it -> new ArrayList<>()).add(user);
             });
             List<String> said = new ArrayList<>();
-            beside.forEach((node, users) -> said.add(
-                    "the home directories of " + some(users) + " were not backed up, because they are on a node that could not be backed up: " + node));
+            beside.forEach((node, users) -> said.add("the home directories of " + some(users)
+                    + " were not backed up, because they are on a node that could not be backed up: " + node));
             return said;
         }
 

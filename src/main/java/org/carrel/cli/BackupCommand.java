@@ -30,7 +30,9 @@ import picocli.CommandLine.Parameters;
             "The backup contains the settings, keys, users, tokens, apps, usage ledger and home"
                     + " directories of all nodes. The cluster can stay in use during the backup.",
             "Restore a backup with `carrel restore`, or decrypt the file with age (age-encryption.org).",
-            "Run this command on a node, as root or as the user that Carrel runs as. If the" + " command writes the file but exits with code 5, the backup is usable but" + " incomplete. The missing nodes or parts are listed on standard error."
+            "Run this command on a node, as root or as the user that Carrel runs as. If the"
+                    + " command writes the file but exits with code 5, the backup is usable but"
+                    + " incomplete. The missing nodes or parts are listed on standard error."
         },
         footer = {
             "",

@@ -37,7 +37,9 @@ record BrowserToken(ServerOptions server, CommandEnvironment environment) {
         long seconds = Objects.requireNonNullElse(wanted.expiresIn(), DAY);
         environment
                 .err()
-                .println("Open the page below. Approve the request only if the page shows the code " + digest.substring(0, SHOWN) + ":\n  " + address.text() + "/account?token=" + digest + "&scopes=" + String.join(",", scopes) + "&expires=" + seconds);
+                .println("Open the page below. Approve the request only if the page shows the code "
+                        + digest.substring(0, SHOWN) + ":\n  " + address.text() + "/account?token=" + digest
+                        + "&scopes=" + String.join(",", scopes) + "&expires=" + seconds);
         ApiClient client = server.trusting(ApiClient.withToken(address, token), environment);
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (!holds(client)) {

@@ -21,8 +21,11 @@ import picocli.CommandLine.Parameters;
         name = "forget",
         description = {
             "Remove a node from the cluster, or revoke its access.",
-            "Without options, this command removes the node from the node list" + " on all other nodes. Use it when a node is permanently gone.",
-            "With --revoke, the other nodes also immediately refuse connections from the node," + " even if that node is still running. If the revoked node has a copy of the cluster" + " key, create a new key; otherwise the node could rejoin under a new identity."
+            "Without options, this command removes the node from the node list"
+                    + " on all other nodes. Use it when a node is permanently gone.",
+            "With --revoke, the other nodes also immediately refuse connections from the node,"
+                    + " even if that node is still running. If the revoked node has a copy of the cluster"
+                    + " key, create a new key; otherwise the node could rejoin under a new identity."
         },
         footer = {
             "",
@@ -109,7 +112,8 @@ final class ForgetCommand implements Callable<Integer> {
             environment.out().println("Revoked node " + Formatting.clean(node.name()) + ".");
             environment
                     .err()
-                    .println("If the revoked node has a copy of the cluster key, create a new key for the other nodes." + " Otherwise the revoked node could use the old key to rejoin under a new identity.");
+                    .println("If the revoked node has a copy of the cluster key, create a new key for the other nodes."
+                            + " Otherwise the revoked node could use the old key to rejoin under a new identity.");
         }
     }
 

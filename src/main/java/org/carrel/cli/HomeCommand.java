@@ -37,7 +37,8 @@ import picocli.CommandLine.Parameters;
             "  carrel home restore ada",
             "  carrel home restore --of n3",
             "",
-            "After a move, the old home directory is kept on the old node. It is" + " renamed to .aside.USER.TIME in the same parent directory."
+            "After a move, the old home directory is kept on the old node. It is"
+                    + " renamed to .aside.USER.TIME in the same parent directory."
         })
 final class HomeCommand implements Callable<Integer> {
     private final CommandEnvironment environment;
@@ -59,7 +60,8 @@ final class HomeCommand implements Callable<Integer> {
 
     @Option(
             names = "--without-files",
-            description = "With `move`, give the user an empty home directory instead of copying" + " their files. Use this option when the old node is permanently gone.")
+            description = "With `move`, give the user an empty home directory instead of copying"
+                    + " their files. Use this option when the old node is permanently gone.")
     boolean withoutFiles;
 
     @Option(names = "--yes", description = "Skip the confirmation prompt.")
@@ -128,7 +130,10 @@ final class HomeCommand implements Callable<Integer> {
                 HomeCopies.newest(home).map(it -> ", with a replica on " + it).orElse("");
         String returned = home.returnedFrom() == null || home.returnedIn() == null
                 ? ""
-                : " The old node " + Formatting.clean(home.returnedFrom()) + " came back with files that differ from the restored" + " ones. Those files are saved in the folder \"" + Formatting.clean(home.returnedIn()) + "\" in the home directory.";
+                : " The old node " + Formatting.clean(home.returnedFrom())
+                        + " came back with files that differ from the restored"
+                        + " ones. Those files are saved in the folder \"" + Formatting.clean(home.returnedIn())
+                        + "\" in the home directory.";
         return "The home directory of " + user + " is on " + Formatting.clean(home.node()) + copy + "." + returned;
     }
 
@@ -172,7 +177,8 @@ final class HomeCommand implements Callable<Integer> {
         if (state == null)
             throw new Failure(
                     Exit.FAILED,
-                    "Could not get the progress of moving the home" + " directory. To check the result, run: carrel home " + home.user());
+                    "Could not get the progress of moving the home"
+                            + " directory. To check the result, run: carrel home " + home.user());
         return state;
     }
 

@@ -22,7 +22,8 @@ import picocli.CommandLine.Parameters;
         name = "launch",
         description = {
             "Set the number of replicas of a service, or list services.",
-            "New replicas start on the least busy nodes that offer the service. If you" + " lower the number, replicas are stopped on the busiest nodes first.",
+            "New replicas start on the least busy nodes that offer the service. If you"
+                    + " lower the number, replicas are stopped on the busiest nodes first.",
             "Each node restarts its replicas whenever they exit."
                     + " Without arguments, this command lists the services."
         },

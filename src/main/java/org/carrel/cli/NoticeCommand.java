@@ -25,7 +25,8 @@ import picocli.CommandLine.Parameters;
         name = "notice",
         description = {
             "Show a notice to all users.",
-            "The notice appears on every page and inside open apps. It replaces any earlier notice" + " set with this command. Without TEXT, this command lists the current notices."
+            "The notice appears on every page and inside open apps. It replaces any earlier notice"
+                    + " set with this command. Without TEXT, this command lists the current notices."
         },
         footer = {
             "",

@@ -93,7 +93,8 @@ final class PoolCommand implements Runnable {
             name = "resize",
             description = {
                 "Change the number of machines in a pool.",
-                "The new size persists across restarts. If you later change the pool's" + " size in the settings file, the size in the file applies again."
+                "The new size persists across restarts. If you later change the pool's"
+                        + " size in the settings file, the size in the file applies again."
             },
             footer = {
                 "",
@@ -129,7 +130,8 @@ final class PoolCommand implements Runnable {
 
         @Override
         String said(PoolInfo now) {
-            return now.name() + " now keeps " + now.minFree() + " free machines ready and has a maximum of " + now.max() + " machines.";
+            return now.name() + " now keeps " + now.minFree() + " free machines ready and has a maximum of " + now.max()
+                    + " machines.";
         }
     }
 

@@ -28,7 +28,10 @@ import picocli.CommandLine.Parameters;
         name = "publish",
         description = {
             "Publish an app or a new version of an app, and print its URL.",
-            "This command needs either a token with the scope \"publish\", or the environment" + " variables CONNECT_SERVER and CONNECT_API_KEY. The kind of app is read from" + " manifest.json, or detected from the files if there is no manifest. The packages" + " listed in the app's renv.lock or requirements.txt are installed.",
+            "This command needs either a token with the scope \"publish\", or the environment"
+                    + " variables CONNECT_SERVER and CONNECT_API_KEY. The kind of app is read from"
+                    + " manifest.json, or detected from the files if there is no manifest. The packages"
+                    + " listed in the app's renv.lock or requirements.txt are installed.",
             "The upload excludes version control data, installed packages,"
                     + " caches, .Renviron, .env, and files listed in .rscignore."
         },
@@ -63,7 +66,8 @@ final class PublishCommand implements Callable<Integer> {
     @Option(
             names = "--app",
             paramLabel = "APP",
-            description = "Publish a new version of this existing app. Use the name shown by" + " `carrel published`. You can specify any app that you own or co-own.")
+            description = "Publish a new version of this existing app. Use the name shown by"
+                    + " `carrel published`. You can specify any app that you own or co-own.")
     Optional<String> app = Optional.empty();
 
     @Option(names = "--title", paramLabel = "TEXT", description = "Title to show on the app's tile in the portal.")
@@ -73,7 +77,8 @@ final class PublishCommand implements Callable<Integer> {
             names = "--kind",
             paramLabel = "KIND",
             completionCandidates = BundleKind.Words.class,
-            description = "Kind of app, one of: ${COMPLETION-CANDIDATES}. Needed" + " only if the kind cannot be detected from the files.")
+            description = "Kind of app, one of: ${COMPLETION-CANDIDATES}. Needed"
+                    + " only if the kind cannot be detected from the files.")
     Optional<String> kind = Optional.empty();
 
     @Option(
@@ -135,7 +140,8 @@ final class PublishCommand implements Callable<Integer> {
             if (!variable.matches("[A-Za-z_][A-Za-z0-9_]*"))
                 throw new Failure(
                         Exit.USAGE,
-                        "--env accepts only a variable name, not a value, because other users" + " can see command lines. Export the variable, then use --env NAME.");
+                        "--env accepts only a variable name, not a value, because other users"
+                                + " can see command lines. Export the variable, then use --env NAME.");
             String value = environment.environment().get(variable);
             if (value == null)
                 throw new Failure(
@@ -204,7 +210,8 @@ final class PublishCommand implements Callable<Integer> {
                 .findFirst()
                 .orElseThrow(() -> new Failure(
                         Exit.FAILED,
-                        "The version that you uploaded has already been replaced by newer" + " versions. To list the versions, run: carrel published versions " + now.app()));
+                        "The version that you uploaded has already been replaced by newer"
+                                + " versions. To list the versions, run: carrel published versions " + now.app()));
         String url =
                 client.address().absolute(preview && version.previewUrl() != null ? version.previewUrl() : now.url());
         if (preview)

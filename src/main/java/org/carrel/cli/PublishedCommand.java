@@ -303,7 +303,8 @@ final class PublishedCommand implements Callable<Integer> {
             lines.add("Owners:  " + String.join(", ", now.permissions().owners()));
             lines.add("Open to: " + audience(now.permissions()));
             if (now.heldBack())
-                lines.add("Other users cannot open this app until an administrator trusts it. Approval is required" + " because apps on this server share the portal's web origin (host name and port).");
+                lines.add("Other users cannot open this app until an administrator trusts it. Approval is required"
+                        + " because apps on this server share the portal's web origin (host name and port).");
             return lines;
         }
     }

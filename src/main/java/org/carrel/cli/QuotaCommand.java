@@ -26,7 +26,8 @@ import picocli.CommandLine.Parameters;
         name = "quota",
         description = {
             "Show your session limits and how much session time you have left this week.",
-            "Administrators can also see the quotas of other users and raise a" + " quota temporarily. Such an increase is called a grant."
+            "Administrators can also see the quotas of other users and raise a"
+                    + " quota temporarily. Such an increase is called a grant."
         },
         footer = {
             "",
@@ -50,12 +51,14 @@ final class QuotaCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "[USER | grant USER +TIME|+SESSIONS | end USER GRANT]",
             arity = "0..4",
-            description = "A user name shows that user's quota. `grant` adds a temporary quota" + " increase, and `end` removes one. Without arguments, show your own quota.")
+            description = "A user name shows that user's quota. `grant` adds a temporary quota"
+                    + " increase, and `end` removes one. Without arguments, show your own quota.")
     List<String> words = List.of();
 
     @Option(
             names = "--all",
-            description = "Show all users who have a session, have a temporary quota" + " increase, or have used session time this week.")
+            description = "Show all users who have a session, have a temporary quota"
+                    + " increase, or have used session time this week.")
     boolean all;
 
     @Option(
@@ -98,7 +101,8 @@ final class QuotaCommand implements Callable<Integer> {
         if (!text.matches("[a-z0-9]{1,16}"))
             throw new Failure(
                     Exit.USAGE,
-                    "\"" + Formatting.clean(text) + "\" is not a valid grant ID. To list a user's grants (temporary" + " quota increases) with their IDs, run: carrel quota USER");
+                    "\"" + Formatting.clean(text) + "\" is not a valid grant ID. To list a user's grants (temporary"
+                            + " quota increases) with their IDs, run: carrel quota USER");
         return text;
     }
 
@@ -110,7 +114,8 @@ final class QuotaCommand implements Callable<Integer> {
             if (!more.matches())
                 throw new Failure(
                         Exit.USAGE,
-                        "\"" + Formatting.clean(word) + "\" is not a valid amount. Use a value such as +10h (10 more" + " hours a week) or +2 (2 more sessions at a time).");
+                        "\"" + Formatting.clean(word) + "\" is not a valid amount. Use a value such as +10h (10 more"
+                                + " hours a week) or +2 (2 more sessions at a time).");
             int number = Integer.parseInt(more.group(1));
             switch (more.group(2)) {
                 case "m" -> seconds += Duration.ofMinutes(number).toSeconds();

@@ -53,7 +53,8 @@ final class ShareCommand implements Callable<Integer> {
     @Option(
             names = "--for",
             paramLabel = "TIME",
-            description = "Time until the link expires and users who joined lose" + " access, such as 15m or 2h (default: 1h, maximum: 1d).")
+            description = "Time until the link expires and users who joined lose"
+                    + " access, such as 15m or 2h (default: 1h, maximum: 1d).")
     Optional<String> time = Optional.empty();
 
     @Option(

@@ -86,7 +86,8 @@ final class StartCommand implements Callable<Integer> {
 
     @Option(
             names = "--elsewhere",
-            description = "Start a new session on another server, even though your existing" + " session may still be running on an unreachable server.")
+            description = "Start a new session on another server, even though your existing"
+                    + " session may still be running on an unreachable server.")
     boolean elsewhere;
 
     @Option(names = "--no-wait", description = "Do not wait until the session is ready.")

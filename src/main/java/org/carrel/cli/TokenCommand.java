@@ -27,7 +27,9 @@ import picocli.CommandLine.Option;
         name = "token",
         description = {
             "Create, list or revoke your API tokens.",
-            "A token lets the command line and other programs act on your behalf. To" + " create a token, enter your password at the prompt or on standard input." + " Alternatively, use --browser to approve the request in your browser."
+            "A token lets the command line and other programs act on your behalf. To"
+                    + " create a token, enter your password at the prompt or on standard input."
+                    + " Alternatively, use --browser to approve the request in your browser."
         },
         footer = {"", "Example:", "  carrel token --user ada --expires 30d --save"})
 final class TokenCommand implements Callable<Integer> {

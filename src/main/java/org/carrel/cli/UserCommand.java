@@ -151,7 +151,9 @@ final class UserCommand implements Runnable {
                 environment.out().println(made.link());
                 environment
                         .err()
-                        .println(what + ". Send this link to " + made.user().user() + " so that they can set a password. The link expires at " + made.expires() + ". Anyone who has the link can sign in as this user.");
+                        .println(what + ". Send this link to " + made.user().user()
+                                + " so that they can set a password. The link expires at " + made.expires()
+                                + ". Anyone who has the link can sign in as this user.");
             }
         }
 
@@ -207,7 +209,8 @@ final class UserCommand implements Runnable {
             name = "invite",
             description = {
                 "Create a password reset link for a user, or a sign-up link for a class of students.",
-                "With --group, anyone who has the link can create an account in that" + " group, until the group has as many members as --places allows.",
+                "With --group, anyone who has the link can create an account in that"
+                        + " group, until the group has as many members as --places allows.",
                 "With --group and --end, revoke all existing sign-up links for that group."
             },
             footer = {
@@ -372,7 +375,8 @@ final class UserCommand implements Runnable {
 
     @Command(
             name = "sign-out",
-            description = "Sign a user out of all browsers. The user's API" + " tokens and running app sessions are not affected.",
+            description = "Sign a user out of all browsers. The user's API"
+                    + " tokens and running app sessions are not affected.",
             footer = {"", "Example:", "  carrel user sign-out ada"})
     static final class SignOut extends ChangeOfOne {
         SignOut(CommandEnvironment environment) {
@@ -433,7 +437,8 @@ final class UserCommand implements Runnable {
             name = "remove",
             description = {
                 "Remove users.",
-                "The files of a removed user are kept. If you later add a user" + " with the same name, the new user gets those files.",
+                "The files of a removed user are kept. If you later add a user"
+                        + " with the same name, the new user gets those files.",
                 "In scripts, --yes is required."
             },
             footer = {"", "Example:", "  carrel user remove ada"})

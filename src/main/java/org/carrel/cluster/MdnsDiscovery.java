@@ -121,7 +121,8 @@ final class MdnsDiscovery implements AutoCloseable {
         if (now - minute > 60_000_000_000L) {
             minute = now;
             long over = heard.getAndSet(0) - HEARD_MOST;
-            if (over > 0) log.warn("ignored some mDNS names because too many were received in one minute count={}", over);
+            if (over > 0)
+                log.warn("ignored some mDNS names because too many were received in one minute count={}", over);
         }
         if (heard.incrementAndGet() <= HEARD_MOST) return true;
         passedOver.incrementAndGet();

@@ -107,7 +107,9 @@ public final class Membership implements Probes.Answerer, Members, AutoCloseable
             } catch (IOException | RuntimeException failed) {
                 // the same cause is said once, however long it lasts
                 if (!said.equals(failed.toString()))
-                    log.warn("could not start the cluster membership service; will retry cause=\"{}\"", failed.getMessage());
+                    log.warn(
+                            "could not start the cluster membership service; will retry cause=\"{}\"",
+                            failed.getMessage());
                 said = failed.toString();
                 again = again.multipliedBy(2).compareTo(AGAIN_MOST) > 0 ? AGAIN_MOST : again.multipliedBy(2);
             } catch (InterruptedException e) {

@@ -199,7 +199,8 @@ final class MembershipRun {
     /// Ends this run; the next finds the other island remembered.
     private void merge(String where, Island theirs) {
         log.info(
-                "found a group of nodes that split from this cluster or formed separately; this node" + " will rejoin to merge with that group island={} into={} at={} reachable={}",
+                "found a group of nodes that split from this cluster or formed separately; this node"
+                        + " will rejoin to merge with that group island={} into={} at={} reachable={}",
                 island,
                 theirs.id(),
                 where,

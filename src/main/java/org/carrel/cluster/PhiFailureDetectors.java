@@ -39,7 +39,8 @@ final class PhiFailureDetectors implements AutoCloseable {
     static PhiFailureDetectors named(String id) {
         PhiFailureDetectors registry = OPEN.get(id);
         if (registry == null)
-            throw new IllegalStateException("failure detector registry " + id + " was not found because this node's cluster membership service has stopped");
+            throw new IllegalStateException("failure detector registry " + id
+                    + " was not found because this node's cluster membership service has stopped");
         return registry;
     }
 

@@ -21,8 +21,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "accounts",
         description = {
-            "List the users whose files still belong to a uid that Carrel assigned earlier," + " although the setting `sessions.accounts` now maps them to a Linux account.",
-            "With --adopt, transfer the files of these users to their Linux accounts." + " The sessions of these users must be stopped before the transfer."
+            "List the users whose files still belong to a uid that Carrel assigned earlier,"
+                    + " although the setting `sessions.accounts` now maps them to a Linux account.",
+            "With --adopt, transfer the files of these users to their Linux accounts."
+                    + " The sessions of these users must be stopped before the transfer."
         },
         footer = {"", "Example:", "  sudo carrel accounts", "  sudo carrel accounts --adopt"})
 public final class AccountsCommand implements Callable<Integer> {

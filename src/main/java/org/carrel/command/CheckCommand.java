@@ -222,8 +222,8 @@ public final class CheckCommand implements Callable<Integer> {
     }
 
     private static Optional<String> closed(Path path, String lacks) {
-        return Optional.of(
-                path + " is not accessible to the Linux accounts that run the sessions; run: chmod o+" + lacks + " " + path);
+        return Optional.of(path + " is not accessible to the Linux accounts that run the sessions; run: chmod o+"
+                + lacks + " " + path);
     }
 
     /// What isn't there is no matter of rights.

@@ -116,7 +116,8 @@ public final class DemoCommand implements Callable<Integer> {
             paramLabel = "SECONDS",
             arity = "0..1",
             fallbackValue = "10",
-            description = "Test crash recovery: kill Carrel with SIGKILL at this interval, restart it, and" + " report which sessions survived (default: ${FALLBACK-VALUE} seconds).")
+            description = "Test crash recovery: kill Carrel with SIGKILL at this interval, restart it, and"
+                    + " report which sessions survived (default: ${FALLBACK-VALUE} seconds).")
     private @Nullable Integer killUs;
 
     @Option(
@@ -379,7 +380,8 @@ public final class DemoCommand implements Callable<Integer> {
             int left = server.agent().stopAll(new End.Stopped("the end of the demo"), FAREWELL);
             others.end();
             if (left > 0)
-                System.out.println("carrel: " + left + " sessions are still running after " + FAREWELL.toSeconds() + " seconds; Carrel will take control of them again the next time the demo starts");
+                System.out.println("carrel: " + left + " sessions are still running after " + FAREWELL.toSeconds()
+                        + " seconds; Carrel will take control of them again the next time the demo starts");
         }
     }
 }

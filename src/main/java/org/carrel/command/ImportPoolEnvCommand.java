@@ -15,8 +15,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "pool-env",
         description = {
-            "Create settings for carrel.yaml from the environment variables" + " that configure the older RStudio pool service and its proxy.",
-            "Variables that cannot be converted are listed on standard" + " error, with alternatives. Secret keys are never printed."
+            "Create settings for carrel.yaml from the environment variables"
+                    + " that configure the older RStudio pool service and its proxy.",
+            "Variables that cannot be converted are listed on standard"
+                    + " error, with alternatives. Secret keys are never printed."
         },
         mixinStandardHelpOptions = true,
         footer = {"", "Example:", "  carrel import pool-env service/.env proxy/.env -o carrel.yaml"})

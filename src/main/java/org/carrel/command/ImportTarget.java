@@ -48,7 +48,8 @@ final class ImportTarget {
     private static String next(ImportResult importResult, Path settings) {
         String hosts = importResult.settings().contains("\nhosts:")
                 ? ""
-                : "add the host name that your users will open to the setting" + " `hosts`; requests for other host names are refused.\nThen: ";
+                : "add the host name that your users will open to the setting"
+                        + " `hosts`; requests for other host names are refused.\nThen: ";
         String somebody = importResult.people().isEmpty()
                 ? "\nThen: add users with `carrel user add NAME`; add `--group admin` for an administrator."
                 : "";

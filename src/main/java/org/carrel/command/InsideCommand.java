@@ -78,7 +78,8 @@ public final class InsideCommand implements Callable<Integer> {
 
     @Option(
             names = "--spot",
-            description = "Watch for EC2 spot interruption notices. After a notice" + " arrives, the machine will not be assigned to a user.")
+            description = "Watch for EC2 spot interruption notices. After a notice"
+                    + " arrives, the machine will not be assigned to a user.")
     private boolean isSpot;
 
     @Option(

@@ -63,7 +63,9 @@ final class KillUs {
                 Thread.currentThread().interrupt();
             }
         }));
-        System.out.println("carrel: to test crash recovery, Carrel will be killed with SIGKILL and restarted every " + every.toSeconds() + " seconds while you use it. The output of the restarted processes goes to " + log);
+        System.out.println("carrel: to test crash recovery, Carrel will be killed with SIGKILL and restarted every "
+                + every.toSeconds() + " seconds while you use it. The output of the restarted processes goes to "
+                + log);
         Process demo = start(Redirect.INHERIT);
         try {
             awaitReady(demo, "see the messages above");
@@ -121,7 +123,8 @@ final class KillUs {
             if (!demo.isAlive())
                 throw new StartException("the demo exited with status " + demo.exitValue() + "; " + hint);
             if (System.nanoTime() > deadline)
-                throw new StartException("the demo was not ready after " + START_PATIENCE.toSeconds() + " seconds; " + hint);
+                throw new StartException(
+                        "the demo was not ready after " + START_PATIENCE.toSeconds() + " seconds; " + hint);
             TimeUnit.MILLISECONDS.sleep(20);
         }
     }

@@ -31,7 +31,8 @@ import picocli.CommandLine.Parameters;
         name = "restore",
         description = {
             "Restore a node on this machine from a file written by `carrel backup`.",
-            "The whole backup is verified first, and nothing is changed if it is damaged. If an" + " existing file differs from the backup, the existing file is kept under a new name."
+            "The whole backup is verified first, and nothing is changed if it is damaged. If an"
+                    + " existing file differs from the backup, the existing file is kept under a new name."
         },
         footer = {"", "Example:", "  sudo carrel restore lab.age --list", "  sudo carrel restore lab.age --node n2"})
 public final class RestoreCommand implements Callable<Integer> {
@@ -46,7 +47,8 @@ public final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--also",
             paramLabel = "NAME",
-            description = "Also restore the users' files and the usage ledger of another node in the backup. Use" + " this for a node that you will not restore on a separate machine. Can be repeated.")
+            description = "Also restore the users' files and the usage ledger of another node in the backup. Use"
+                    + " this for a node that you will not restore on a separate machine. Can be repeated.")
     private List<String> others = List.of();
 
     @Option(

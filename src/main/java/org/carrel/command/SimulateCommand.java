@@ -14,7 +14,9 @@ import picocli.CommandLine.Option;
 /// that decide are those of the running program.
 @Command(
         name = "simulate",
-        description = "Simulate failures in clusters and machine pools, and report any" + " invariant that is violated. The failures include machine crashes," + " network outages, duplicate requests and cloud provider errors.",
+        description = "Simulate failures in clusters and machine pools, and report any"
+                + " invariant that is violated. The failures include machine crashes,"
+                + " network outages, duplicate requests and cloud provider errors.",
         footer = {"", "Example:", "  carrel simulate --pools 2000 --seeds 0"})
 public final class SimulateCommand implements Callable<Integer> {
     @Option(
@@ -26,13 +28,15 @@ public final class SimulateCommand implements Callable<Integer> {
     @Option(
             names = "--pools",
             defaultValue = "200",
-            description = "Number of pools to simulate, for 50 simulated minutes each (default: 200). Most" + " of the simulated pools have two pool managers running at the same time.")
+            description = "Number of pools to simulate, for 50 simulated minutes each (default: 200). Most"
+                    + " of the simulated pools have two pool managers running at the same time.")
     private int pools;
 
     @Option(
             names = "--hours",
             defaultValue = "0",
-            description = "Run for this many simulated hours instead of a fixed number of" + " runs. Simulating 500 hours takes about ten minutes on 2 cores.")
+            description = "Run for this many simulated hours instead of a fixed number of"
+                    + " runs. Simulating 500 hours takes about ten minutes on 2 cores.")
     private double hours;
 
     @Option(
@@ -43,7 +47,8 @@ public final class SimulateCommand implements Callable<Integer> {
 
     @Option(
             names = "--table",
-            description = "Print tables that compare strategies for placing sessions, wait times" + " for services, and strategies for keeping spare machines ready.")
+            description = "Print tables that compare strategies for placing sessions, wait times"
+                    + " for services, and strategies for keeping spare machines ready.")
     private boolean table;
 
     @Override

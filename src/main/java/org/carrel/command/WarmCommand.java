@@ -69,7 +69,8 @@ public final class WarmCommand implements Callable<Integer> {
     @Option(
             names = "--starter",
             paramLabel = "FILE",
-            description = "Create the startup cache for the privileged starter (the helper" + " process that starts sessions) instead of for the server.")
+            description = "Create the startup cache for the privileged starter (the helper"
+                    + " process that starts sessions) instead of for the server.")
     private @Nullable Path starter;
 
     /// @param commands that this program has besides those of the command line
@@ -92,7 +93,8 @@ public final class WarmCommand implements Callable<Integer> {
                 cluster(directory);
             } else StarterTraining.run(directory, starter);
         } catch (LaunchException | IOException | InterruptedException | RuntimeException failed) {
-            System.err.println("carrel: could not complete the trial run that builds the Java startup cache: " + failed);
+            System.err.println(
+                    "carrel: could not complete the trial run that builds the Java startup cache: " + failed);
         } finally {
             delete(directory);
         }

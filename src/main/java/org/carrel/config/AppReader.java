@@ -106,8 +106,8 @@ final class AppReader {
     private static final List<String> FRONT_KEYS =
             List.of("allow", "connections", "per-client", "waiting", "wait", "stall", "grace", "tls-port", "client-ca");
     private static final Optional<Duration> VISITORS_IDLE = Optional.of(Duration.ofMinutes(15));
-    private static final String PERSONAL =
-            "cannot be used when a volume contains {user}, because" + " the session would start before its user is known";
+    private static final String PERSONAL = "cannot be used when a volume contains {user}, because"
+            + " the session would start before its user is known";
     private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,127}");
     private static final Pattern SECRET = Pattern.compile("(?i).*(SECRET|PASSWORD|PASSWD|TOKEN|API_?KEY).*");
     private static final Pattern GROUP = Pattern.compile("[A-Za-z0-9_.@-]{1,64}");
@@ -170,17 +170,21 @@ final class AppReader {
                     "cannot be used for a container app, because the command would run outside"
                             + " the container; build an image that includes what the app needs");
         if (contained && launching.start() == StartMode.FORK)
-            section.error("start", "cannot be \"fork\" for a container app; set it to \"ordinary\", or remove the image");
+            section.error(
+                    "start", "cannot be \"fork\" for a container app; set it to \"ordinary\", or remove the image");
         Choices choices =
                 new ChoicesReader(demand, contained ? Optional.of(containers) : Optional.empty()).read(section);
         boolean isOnesOwn = launching.start() == StartMode.ORDINARY && launching.seats() == 1;
         if (section.has("choices") && (service.isPresent() || attachment.isPresent()))
             section.error(
                     "choices",
-                    "cannot be used for a service or together with the rserver setting," + " because users do not start their own process for such apps");
+                    "cannot be used for a service or together with the rserver setting,"
+                            + " because users do not start their own process for such apps");
         for (String key : List.of("choices", "gpus"))
             if (section.has(key) && !isOnesOwn)
-                section.error(key, "cannot be used with forked or shared sessions (see the app's `start` and `seats` settings)");
+                section.error(
+                        key,
+                        "cannot be used with forked or shared sessions (see the app's `start` and `seats` settings)");
         boolean personal =
                 container.stream().flatMap(box -> box.volumes().stream()).anyMatch(Volume::isPersonal);
         if (personal && launching.warm().isPresent()) section.error("warm", PERSONAL);
@@ -226,13 +230,16 @@ final class AppReader {
                 .toList();
         for (String key : misfits)
             section.error(
-                    key, "cannot be used with the `pool` setting, because each user" + " of this app gets a whole machine from the pool");
+                    key,
+                    "cannot be used with the `pool` setting, because each user"
+                            + " of this app gets a whole machine from the pool");
         List<String> names = pools.stream().map(PoolSettings::name).toList();
         Optional<String> pool = section.string("pool");
         if (pool.isPresent() && !names.isEmpty() && !names.contains(pool.get()))
             section.warning(
                     "pool",
-                    "refers to the pool \"" + SettingsTree.shown(pool.get()) + "\", which is not in this file and must therefore be defined on another node"
+                    "refers to the pool \"" + SettingsTree.shown(pool.get())
+                            + "\", which is not in this file and must therefore be defined on another node"
                             + Suggestion.hint(pool.get(), names));
         MachineApp app = new MachineApp(
                 id,
@@ -301,7 +308,8 @@ final class AppReader {
         if (section.has("users") || section.has("groups"))
             section.warning(
                     "visitors",
-                    "allows anyone to use the app without signing in; the `users`" + " and `groups` settings restrict only signed-in users");
+                    "allows anyone to use the app without signing in; the `users`"
+                            + " and `groups` settings restrict only signed-in users");
         return Optional.of(new Visitors(most.get()));
     }
 
@@ -365,11 +373,14 @@ final class AppReader {
         List<String> own = section.list("host", text -> hosts.claim(id, text)).orElse(List.of());
         if (own.size() > HostClaims.MOST) section.error("host", "can have at most " + HostClaims.MOST + " host names");
         if (anonymous && (section.has("users") || section.has("groups")))
-            section.warning("anonymous", "allows anyone to use the service, so the `users` and `groups` settings have no effect");
+            section.warning(
+                    "anonymous",
+                    "allows anyone to use the service, so the `users` and `groups` settings have no effect");
         if (trusted && section.has("host"))
             section.error(
                     "trusted",
-                    "cannot be used with the `host` setting, because a service with" + " its own host name is already isolated from the portal");
+                    "cannot be used with the `host` setting, because a service with"
+                            + " its own host name is already isolated from the portal");
         if (service)
             for (String key :
                     section.has("port") ? List.of("idle-warning") : List.of("idle", "idle-warning", "max-life"))
@@ -417,7 +428,8 @@ final class AppReader {
         if (!section.has("users") && !section.has("groups"))
             section.warning(
                     "tls-port",
-                    "refuses all connections until you set `users` or `groups` for" + " the app, because a connected client can run any R code");
+                    "refuses all connections until you set `users` or `groups` for"
+                            + " the app, because a connected client can run any R code");
         if (clients.isPresent() && !Files.isRegularFile(Path.of(clients.get())))
             section.warning("client-ca", "is not a file: " + clients.get());
         return Optional.of(new FrontRules.Encrypted(port, clients));

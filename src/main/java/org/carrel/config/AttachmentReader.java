@@ -39,11 +39,14 @@ final class AttachmentReader {
         if (!section.has("secure-cookie-key"))
             section.error(
                     "rserver",
-                    "requires the setting `secure-cookie-key`, which names the key file that" + " RStudio Server uses to authenticate users. The file is usually" + " /var/lib/rstudio-server/secure-cookie-key and must be the same on all nodes");
+                    "requires the setting `secure-cookie-key`, which names the key file that"
+                            + " RStudio Server uses to authenticate users. The file is usually"
+                            + " /var/lib/rstudio-server/secure-cookie-key and must be the same on all nodes");
         if (accounts.filter(AccountRule::isEmpty).isPresent())
             section.error(
                     "rserver",
-                    "requires the setting `accounts`, which maps users to system accounts, such as {ada:" + " alovelace}. To map every user to the account with the same name, use {\"*\": \"*\"}");
+                    "requires the setting `accounts`, which maps users to system accounts, such as {ada:"
+                            + " alovelace}. To map every user to the account with the same name, use {\"*\": \"*\"}");
         if (server.isEmpty()
                 || key.isEmpty()
                 || accounts.filter(rule -> !rule.isEmpty()).isEmpty()) return Optional.empty();
@@ -55,7 +58,8 @@ final class AttachmentReader {
         Matcher port = LOOPBACK.matcher(text);
         if (!port.matches() || !isPort(Integer.parseInt(port.group(1))))
             throw new InvalidValueException(
-                    "must be the path of RStudio Server's socket (its www-socket option) or a" + " loopback port, such as /run/rstudio-server/rserver.sock or 127.0.0.1:8787",
+                    "must be the path of RStudio Server's socket (its www-socket option) or a"
+                            + " loopback port, such as /run/rstudio-server/rserver.sock or 127.0.0.1:8787",
                     text);
         return new Endpoint.Tcp(Integer.parseInt(port.group(1)));
     }

@@ -31,7 +31,8 @@ final class CalendarReader {
             int weeks = section.number("weeks", 1, WEEKS_MOST, 1);
             for (String key : List.of("from", "until", "users"))
                 if (!section.has(key))
-                    section.error(key, "is missing; each calendar entry requires the settings `from`, `until` and `users`");
+                    section.error(
+                            key, "is missing; each calendar entry requires the settings `from`, `until` and `users`");
             section.done();
             if (from.isEmpty() || until.isEmpty()) continue;
             if (!from.get().isBefore(until.get())) {

@@ -93,7 +93,8 @@ public final class Check {
                 looks.closed(configuration.path())
                         .ifPresent(closed -> more.warning(
                                 SourcePosition.of(configuration.name()),
-                                closed.sentence() + "; until this is fixed, changes to apps take effect only after a restart"));
+                                closed.sentence()
+                                        + "; until this is fixed, changes to apps take effect only after a restart"));
             users(usable.settings(), apps, looks, more);
             for (ProviderSettings provider : usable.settings().providers())
                 provider(provider, SourcePosition.of(configuration.name()), looks, more);
@@ -161,7 +162,8 @@ public final class Check {
             if (isRegistryEmpty(settings))
                 findings.warning(
                         sourcePosition,
-                        "there are no users yet, so signing in is possible only through an" + " identity provider; add a user with: carrel user add NAME");
+                        "there are no users yet, so signing in is possible only through an"
+                                + " identity provider; add a user with: carrel user add NAME");
         } else {
             for (App app : apps)
                 if (!app.service().map(Service::anonymous).orElse(false))
@@ -175,7 +177,8 @@ public final class Check {
             else
                 findings.warning(
                         sourcePosition,
-                        closed.sentence() + "; Carrel also fixes these permissions each time it starts. Until they are" + " fixed, the running Carrel does not see changes to the users file");
+                        closed.sentence() + "; Carrel also fixes these permissions each time it starts. Until they are"
+                                + " fixed, the running Carrel does not see changes to the users file");
         });
     }
 
@@ -204,7 +207,9 @@ public final class Check {
                 .toList();
         findings.warning(
                 sourcePosition,
-                "apps." + app + " is restricted to " + String.join(", ", named) + ", but nobody in the users file matches. Unless a user from another source (such" + " as an identity provider) matches, only administrators can start the app");
+                "apps." + app + " is restricted to " + String.join(", ", named)
+                        + ", but nobody in the users file matches. Unless a user from another source (such"
+                        + " as an identity provider) matches, only administrators can start the app");
     }
 
     /// Its servers may only be away for a while, so nothing here is an error.

@@ -327,7 +327,8 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
 
     private static void warnWhenRestartIsNeeded(Settings before, Settings after) {
         if (!before.lasting().equals(after.lasting()))
-            log.warn("some changed settings require a restart; only the `apps`, `groups`," + " `portal` and `notices` sections are reloaded automatically");
+            log.warn("some changed settings require a restart; only the `apps`, `groups`,"
+                    + " `portal` and `notices` sections are reloaded automatically");
     }
 
     private Optional<String> obstacle(App app) {

@@ -34,7 +34,8 @@ public final class PoolEnv {
 
     private static final Map<String, String> NOT_CARRIED = Map.of(
             "ARENA_POOL_SERVICE_KEY",
-                    "is replaced by tokens; create a token for each client" + " with: carrel token --scope pool --expires 365d",
+                    "is replaced by tokens; create a token for each client"
+                            + " with: carrel token --scope pool --expires 365d",
             "PROXY_KEY", "is not needed, because Carrel also acts as the proxy",
             "SERVICE_URL",
                     "is not needed, because Carrel also acts as the proxy;"
@@ -143,7 +144,8 @@ public final class PoolEnv {
         if (!parts.matches() || parts.group(1).equals("https"))
             note(
                     "ROUTE_TO_REPLACE",
-                    "was not imported: Carrel connects to pool machines over plain HTTP," + " using the path / and the port from the pool's `web` setting");
+                    "was not imported: Carrel connects to pool machines over plain HTTP,"
+                            + " using the path / and the port from the pool's `web` setting");
         else yaml.value("web", Optional.ofNullable(parts.group(2)).orElse("80"));
     }
 
@@ -157,7 +159,8 @@ public final class PoolEnv {
         yaml.comment("min-free: " + minFree.get());
         note(
                 "MIN_FREE_INSTANCES",
-                "has no effect until Carrel is installed in the machine image. Until then," + " machines are launched on demand; see the comment in the new settings file");
+                "has no effect until Carrel is installed in the machine image. Until then,"
+                        + " machines are launched on demand; see the comment in the new settings file");
     }
 
     private void idle(YamlText yaml) {

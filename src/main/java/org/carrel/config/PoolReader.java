@@ -84,7 +84,8 @@ final class PoolReader {
                         "requires the Carrel agent, which assigns each machine to a single"
                                 + " user; set agent: 8786 and use an image with Carrel in /opt/carrel."
                                 + " Without the agent, machines can only be launched on demand");
-        if (minFree > max) section.error("min-free", "must be at most the value of `max` (" + max + "), not " + minFree);
+        if (minFree > max)
+            section.error("min-free", "must be at most the value of `max` (" + max + "), not " + minFree);
         for (String key : List.of("image", "type"))
             if (!section.has(key))
                 section.error(key, "is missing; a pool requires both image and type to launch machines");

@@ -27,7 +27,9 @@ final class PublishingReader {
         Optional<Long> limit =
                 section.value("memory-limit", word -> word.equals("unlimited") ? 0L : Quantities.bytes(word));
         if (limit.filter(it -> it > 0 && it < memory).isPresent())
-            section.error("memory-limit", "must be at least as large as the `memory` setting (" + Quantities.words(memory) + ")");
+            section.error(
+                    "memory-limit",
+                    "must be at least as large as the `memory` setting (" + Quantities.words(memory) + ")");
         PublishingRules rules = new PublishingRules(
                 publishers,
                 new Resources(usual.demand().cpuMillis(), memory),

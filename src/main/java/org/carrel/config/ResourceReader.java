@@ -35,10 +35,13 @@ record ResourceReader(
         if (read.memoryLimit.orElse(0L) > 0 && read.memoryLimit.get() < demand.memoryBytes())
             section.error(
                     "memory-limit",
-                    "must be at least as large as the `memory` setting (" + Quantities.words(demand.memoryBytes()) + "), which is the amount reserved for each session");
+                    "must be at least as large as the `memory` setting (" + Quantities.words(demand.memoryBytes())
+                            + "), which is the amount reserved for each session");
         if (read.cpuLimit.orElse(0) > 0 && read.cpuLimit.get() < demand.cpuMillis())
             section.error(
-                    "cpu-limit", "must be at least as large as the `cpu` setting, which is" + " the number of cores reserved for each session");
+                    "cpu-limit",
+                    "must be at least as large as the `cpu` setting, which is"
+                            + " the number of cores reserved for each session");
         return read;
     }
 

@@ -85,7 +85,8 @@ final class SettingsReader {
         AccountRule accounts = AccountReader.read(sessions).orElse(AccountRule.NONE);
         Optional<String> pamService = sessions.value("pam-service", PamSettings::service);
         if (pamService.isPresent() && !sessions.has("accounts"))
-            sessions.error("pam-service", "requires the setting `sessions.accounts`, which maps users to system accounts");
+            sessions.error(
+                    "pam-service", "requires the setting `sessions.accounts`, which maps users to system accounts");
         sessions.done();
         warnOfSharedParent(sessions, domain, hosts);
         SectionReader signIn = top.sectionOrEmpty("sign-in");
@@ -157,7 +158,9 @@ final class SettingsReader {
         if (run.toString().length() > RUN_PATH_MOST)
             top.error(
                     "run-directory",
-                    "must have at most " + RUN_PATH_MOST + " characters, because the directory holds Unix sockets and" + " socket paths are limited in length; this path has " + run.toString().length() + " characters: " + run);
+                    "must have at most " + RUN_PATH_MOST + " characters, because the directory holds Unix sockets and"
+                            + " socket paths are limited in length; this path has "
+                            + run.toString().length() + " characters: " + run);
         return run;
     }
 
@@ -403,7 +406,8 @@ final class SettingsReader {
         else
             top.warning(
                     "listen",
-                    "is reachable from other machines over plain HTTP; use a firewall so" + " that only the proxies in trusted-proxies can connect to " + listen.getFirst());
+                    "is reachable from other machines over plain HTTP; use a firewall so"
+                            + " that only the proxies in trusted-proxies can connect to " + listen.getFirst());
     }
 
     /// A page of a session can set cookies for every parent of its name, so the portal must not live below one.

@@ -26,9 +26,13 @@ final class ShinyProxyApps {
     private static final String NO_ADMINS = "admin-group";
     static final String GROUP = "a group of this user was not imported: group names must"
             + " have 1 to 64 characters (letters, digits and _ . @ -)";
-    static final String HEARTBEAT = "heartbeat-timeout was not imported: a session keeps running after the user closes" + " its last browser tab, and stops after 2 hours without user activity or" + " computation. To change this timeout, set `idle` for the app, such as idle: 30m";
+    static final String HEARTBEAT = "heartbeat-timeout was not imported: a session keeps running after the user closes"
+            + " its last browser tab, and stops after 2 hours without user activity or"
+            + " computation. To change this timeout, set `idle` for the app, such as idle: 30m";
     static final String VISITORS_HEARTBEAT =
-            "heartbeat-timeout was not imported: an anonymous visitor's session stops one minute" + " after the visitor closes its last browser tab, or after 15 minutes of inactivity. To" + " change the inactivity timeout, set `idle` for the app, such as idle: 1h";
+            "heartbeat-timeout was not imported: an anonymous visitor's session stops one minute"
+                    + " after the visitor closes its last browser tab, or after 15 minutes of inactivity. To"
+                    + " change the inactivity timeout, set `idle` for the app, such as idle: 1h";
 
     private static final String EXPRESSION_OF_USER =
             "#\\{\\s*proxy\\.(userId|getRuntimeValue\\(['\"]SHINYPROXY_USERNAME['\"]\\))\\s*}";
@@ -55,12 +59,16 @@ final class ShinyProxyApps {
             Map.entry("favicon-path", NOT_NEEDED),
             Map.entry(
                     "websocket-reconnection-mode",
-                    "is not supported for container apps; for browsers to reconnect automatically," + " define the app with `kind: shiny` and a `path` instead of an image"),
+                    "is not supported for container apps; for browsers to reconnect automatically,"
+                            + " define the app with `kind: shiny` and a `path` instead of an image"),
             Map.entry("template-properties", "is not supported"),
             Map.entry(
                     "kubernetes-pod-patches",
-                    "is not supported: use the settings `env` and `container.volumes` to pass" + " variables and files to the container, but do not put secrets in `env`"),
-            Map.entry("container-env-file", "was not imported: copy the file's variables to the app's `env` setting, except for secrets"),
+                    "is not supported: use the settings `env` and `container.volumes` to pass"
+                            + " variables and files to the container, but do not put secrets in `env`"),
+            Map.entry(
+                    "container-env-file",
+                    "was not imported: copy the file's variables to the app's `env` setting, except for secrets"),
             Map.entry(
                     "container-privileged", "is not supported: containers never run as root or with extra privileges"),
             Map.entry("docker-registry-domain", REGISTRY),
@@ -74,7 +82,8 @@ final class ShinyProxyApps {
             Map.entry("allow-container-re-use", "is not supported: a session is never reused for another user"),
             Map.entry(
                     "scale-down-delay",
-                    "is not supported: an unused warm session is replaced" + " after the time set in warm.ttl (default: 12h)"),
+                    "is not supported: an unused warm session is replaced"
+                            + " after the time set in warm.ttl (default: 12h)"),
             Map.entry("track-app-url", NOT_NEEDED),
             Map.entry("cache-headers-mode", NOT_NEEDED));
 
@@ -318,7 +327,8 @@ final class ShinyProxyApps {
             yaml.list("groups", List.of(ADMIN));
             notes.add(
                     strict,
-                    "access-strict-expression was not imported: only administrators can" + " start this app until you set `users` or `groups` for the app");
+                    "access-strict-expression was not imported: only administrators can"
+                            + " start this app until you set `users` or `groups` for the app");
             return false;
         }
         Optional<SourcePosition> limited = Stream.of("access-groups", "access-users", "access-expression")
@@ -329,7 +339,8 @@ final class ShinyProxyApps {
         if (spec.take("access-expression").isPresent())
             notes.add(
                     expression,
-                    "access-expression was not imported: set `users` or" + " `groups` to control who can start the app");
+                    "access-expression was not imported: set `users` or"
+                            + " `groups` to control who can start the app");
         List<String> named = named(spec, "access-groups", "group", ShinyProxyApps::group);
         groups.addAll(named);
         List<String> users = named(
@@ -346,7 +357,9 @@ final class ShinyProxyApps {
         if (usual.anybody())
             notes.add(
                     limited.get(),
-                    "this access rule could not work in ShinyProxy, because authentication was turned off." + " ShinyProxy 3.1 and earlier let everyone use the app, and later versions let no one use" + " it. Carrel enforces the rule; to open the app to everyone, set visitors: true");
+                    "this access rule could not work in ShinyProxy, because authentication was turned off."
+                            + " ShinyProxy 3.1 and earlier let everyone use the app, and later versions let no one use"
+                            + " it. Carrel enforces the rule; to open the app to everyone, set visitors: true");
         if (users.isEmpty() && named.isEmpty()) {
             yaml.list("groups", List.of(ADMIN));
             notes.add(
@@ -389,7 +402,8 @@ final class ShinyProxyApps {
             else if (text.contains("#{") || text.contains("${"))
                 notes.add(
                         value.where(),
-                        "this variable was not imported: it uses a value that this file does not" + " define; add the variable to the app's `env` setting with its final value");
+                        "this variable was not imported: it uses a value that this file does not"
+                                + " define; add the variable to the app's `env` setting with its final value");
             else if (!AppReader.isVariable(name))
                 notes.add(
                         value.where(),
@@ -421,7 +435,9 @@ final class ShinyProxyApps {
         if (most.isEmpty())
             notes.add(
                     limitAt,
-                    "this app has no memory limit, as in ShinyProxy, so one session can" + " use all available memory; set a limit such as memory-limit: 4G, so" + " that Carrel stops only the session that uses too much");
+                    "this app has no memory limit, as in ShinyProxy, so one session can"
+                            + " use all available memory; set a limit such as memory-limit: 4G, so"
+                            + " that Carrel stops only the session that uses too much");
         spec.text("container-cpu-request").flatMap(ShinyProxyApps::cores).ifPresent(share -> yaml.value("cpu", share));
         spec.text("container-cpu-limit")
                 .flatMap(ShinyProxyApps::cores)

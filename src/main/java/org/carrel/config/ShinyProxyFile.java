@@ -45,7 +45,8 @@ public final class ShinyProxyFile {
             Map.entry("store-mode", ""),
             Map.entry(
                     "seat-wait-time",
-                    "was not imported: when the app has no free capacity, users" + " wait in a queue for as long as their page is open"),
+                    "was not imported: when the app has no free capacity, users"
+                            + " wait in a queue for as long as their page is open"),
             Map.entry(
                     "logo-url",
                     "was not imported: put the image next to the new"
@@ -100,7 +101,8 @@ public final class ShinyProxyFile {
             "ssl",
                     "was not imported: the tls setting requires the certificate and key as"
                             + " PEM files; export them with openssl pkcs12 -in KEYSTORE -nodes",
-            "frame-options", "was not imported: use each app's `embed` setting to list the sites that can embed the app",
+            "frame-options",
+                    "was not imported: use each app's `embed` setting to list the sites that can embed the app",
             "compression", "");
 
     private final String named;
@@ -215,7 +217,9 @@ public final class ShinyProxyFile {
         else if (everywhere)
             notes.add(
                     port,
-                    "ShinyProxy accepted plain HTTP from any machine, but Carrel accepts connections only" + " from this machine. For remote access, set listen: 0.0.0.0:8080 together with one of" + " these settings: tls, trusted-proxies (for a reverse proxy) or insecure: true");
+                    "ShinyProxy accepted plain HTTP from any machine, but Carrel accepts connections only"
+                            + " from this machine. For remote access, set listen: 0.0.0.0:8080 together with one of"
+                            + " these settings: tls, trusted-proxies (for a reverse proxy) or insecure: true");
         yaml.comment("hosts: [shiny.example.org]     <- the host name that users enter in their browser");
         yaml.comment("All apps share the portal's host name, as before. For"
                 + " a safer setup, see docs/guide/security.md.");
@@ -250,7 +254,9 @@ public final class ShinyProxyFile {
         if (signIn.equals(BY_NOBODY))
             notes.add(
                     signInAt,
-                    "ShinyProxy did not require sign-in, so apps without access rules stay open to anonymous" + " visitors. By default, Carrel allows 100 visitors at a time and 10 per IP address (see" + " the `limits` settings). Administrators sign in with an account in the users file");
+                    "ShinyProxy did not require sign-in, so apps without access rules stay open to anonymous"
+                            + " visitors. By default, Carrel allows 100 visitors at a time and 10 per IP address (see"
+                            + " the `limits` settings). Administrators sign in with an account in the users file");
         else if (!signIn.equals(BY_FILE) && !byProvider) notes.add(signInAt, "authentication " + OTHER_SIGN_IN);
         SourcePosition heartbeat = proxy.where("heartbeat-timeout");
         Optional<String> timeout = proxy.text("heartbeat-timeout");
@@ -277,7 +283,9 @@ public final class ShinyProxyFile {
             if (proxy.take("users").isPresent())
                 notes.add(
                         users,
-                        "the users list was not imported, because ShinyProxy" + " ignored the list when set to authentication: " + SettingsTree.shown(signIn) + "; add any users that you still need in Carrel");
+                        "the users list was not imported, because ShinyProxy"
+                                + " ignored the list when set to authentication: " + SettingsTree.shown(signIn)
+                                + "; add any users that you still need in Carrel");
             return people;
         }
         for (SpringSection user : proxy.sections("users")) {

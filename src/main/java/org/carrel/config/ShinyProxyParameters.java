@@ -82,7 +82,9 @@ final class ShinyProxyParameters {
         else
             notes.add(
                     where,
-                    "the parameter " + SettingsTree.shown(id) + " was not imported: add it to the app's `choices` setting, and" + " make sure that its first option is available to all users");
+                    "the parameter " + SettingsTree.shown(id)
+                            + " was not imported: add it to the app's `choices` setting, and"
+                            + " make sure that its first option is available to all users");
     }
 
     /// By the id of the parameter and by value, in their order.

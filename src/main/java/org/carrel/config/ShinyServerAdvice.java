@@ -19,7 +19,8 @@ final class ShinyServerAdvice {
 
     private static final String LOGS = "was not imported: use carrel logs to view a session's output";
     private static final String SOCKJS = "is not supported: pages always connect to their app with WebSockets";
-    private static final String HOMES = "was not imported: to keep an app from a user's home directory, add it" + " to the apps section with a path that other accounts can read";
+    private static final String HOMES = "was not imported: to keep an app from a user's home directory, add it"
+            + " to the apps section with a path that other accounts can read";
     private static final String SIGN_IN =
             "was not imported: add users with carrel user add NAME, or set up sign-in.providers";
 
@@ -78,7 +79,8 @@ final class ShinyServerAdvice {
             Map.entry("python", "was not imported: specify the Python interpreter in the app's command"),
             Map.entry(
                     "utilization_scheduler",
-                    "was imported without its load factor: a new R process starts only" + " when all running R processes have reached their user limit"),
+                    "was imported without its load factor: a new R process starts only"
+                            + " when all running R processes have reached their user limit"),
             Map.entry(
                     "ssl",
                     "was not imported: set tls: {certificate: FILE, key:"

@@ -88,7 +88,8 @@ final class ShinyServerApps {
                     root + " does not exist on this machine. Run the import on the"
                             + " machine that has the apps to get an entry for each app"
                             + (absent.get().equals(root)
-                                    ? "; until then, any app that you put in this directory is" + " available to signed-in users through the apps-directory setting"
+                                    ? "; until then, any app that you put in this directory is"
+                                            + " available to signed-in users through the apps-directory setting"
                                     : ""));
             return;
         }

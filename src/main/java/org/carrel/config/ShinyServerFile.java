@@ -131,7 +131,11 @@ public final class ShinyServerFile {
         String wanted = all ? "0.0.0.0" : address.contains(":") ? "[" + address + "]" : address;
         note(
                 said,
-                "Shiny Server accepted plain HTTP on " + (all ? "all addresses" : SettingsTree.shown(address)) + ", but Carrel accepts connections only from this machine (for" + " example, from a local reverse proxy). For direct access, add" + " the setting `tls` or `insecure: true`, and set listen: " + SettingsTree.shown(wanted) + ":" + port);
+                "Shiny Server accepted plain HTTP on " + (all ? "all addresses" : SettingsTree.shown(address))
+                        + ", but Carrel accepts connections only from this machine (for"
+                        + " example, from a local reverse proxy). For direct access, add"
+                        + " the setting `tls` or `insecure: true`, and set listen: " + SettingsTree.shown(wanted) + ":"
+                        + port);
         return port;
     }
 

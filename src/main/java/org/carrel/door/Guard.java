@@ -31,7 +31,10 @@ final class Guard {
         String why = what + " requires the role " + Role.words(asks)
                 + ", but the calling node's certificate only grants " + Role.words(peer.roles());
         if (logged.size() < LOGGED_MOST && logged.add(peer.node()))
-            log.warn("rejected a call because the calling node does not" + " have the required role peer={} why=\"{}\"", peer.node(), why);
+            log.warn(
+                    "rejected a call because the calling node does not have the required role peer={} why=\"{}\"",
+                    peer.node(),
+                    why);
         return Optional.of(why);
     }
 }

@@ -61,7 +61,8 @@ public final class Reach implements AutoCloseable {
         return switch (open.carrier()) {
             case Carrier.Near(Endpoint endpoint) -> near(endpoint, open, owner, client, handler);
             case Carrier.Rented _ ->
-                loop.newFailedFuture(new IOException("a service's TCP port cannot forward connections to the machines of a pool"));
+                loop.newFailedFuture(
+                        new IOException("a service's TCP port cannot forward connections to the machines of a pool"));
             case Carrier.Far(SocketAddress door, AccessRequest accessRequest) ->
                 far.map(it -> it.open(door, Preface.of(accessRequest).of(client), patience, handler))
                         .orElseGet(() -> loop.newFailedFuture(

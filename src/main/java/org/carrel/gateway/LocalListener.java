@@ -90,9 +90,16 @@ final class LocalListener implements AutoCloseable {
         try {
             int peer = asker.peerCredentials().uid();
             if (peer == 0 || peer == uid) return true;
-            log.warn("refused a connection to the local socket because it" + " came from another system user uid={} path={}", peer, path);
+            log.warn(
+                    "refused a connection to the local socket because it"
+                            + " came from another system user uid={} path={}",
+                    peer,
+                    path);
         } catch (IOException untold) {
-            log.warn("refused a connection to the local socket because the" + " connecting user could not be identified cause=\"{}\"", untold.getMessage());
+            log.warn(
+                    "refused a connection to the local socket because the"
+                            + " connecting user could not be identified cause=\"{}\"",
+                    untold.getMessage());
         }
         return false;
     }

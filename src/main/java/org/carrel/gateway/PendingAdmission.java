@@ -59,7 +59,11 @@ final class PendingAdmission implements Exchange {
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException broken) {
-            log.error("could not check whether the user may access the session session={} request={}", key.session(), to.id(), broken);
+            log.error(
+                    "could not check whether the user may access the session session={} request={}",
+                    key.session(),
+                    to.id(),
+                    broken);
             loop.run(this::broke);
         } finally {
             parts.pageSlots.release();

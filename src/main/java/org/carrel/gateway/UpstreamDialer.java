@@ -127,7 +127,8 @@ final class UpstreamDialer {
         if (stranger.isPresent()) {
             channel.close();
             log.warn(
-                    "refused to connect to the session's socket because another user owns" + " the socket session={} request={} expected_uid={} peer=\"{}\"",
+                    "refused to connect to the session's socket because another user owns"
+                            + " the socket session={} request={} expected_uid={} peer=\"{}\"",
                     held.key.session(),
                     request,
                     held.socketOwner.get().uid(),

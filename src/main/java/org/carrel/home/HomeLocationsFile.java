@@ -41,8 +41,7 @@ final class HomeLocationsFile {
         Optional<NodeName> node = Optional.empty();
         try {
             if (Files.size(file) > BYTES_MOST)
-                throw new IOException(
-                        file + " exceeds the size limit; restore the file from a backup, or rename it");
+                throw new IOException(file + " exceeds the size limit; restore the file from a backup, or rename it");
         } catch (NoSuchFileException first) {
             return new Content(node, HomeLocations.EMPTY);
         }
@@ -58,7 +57,11 @@ final class HomeLocationsFile {
                             new HomeLocations.Entry(new NodeName(words[2]), Long.parseLong(words[3])));
                 else if (!line.isEmpty()) throw new IllegalArgumentException("unrecognized line");
             } catch (IllegalArgumentException senseless) {
-                log.error("ignored an invalid line in the file that lists the" + " node of each home directory file={} line={}", file, number);
+                log.error(
+                        "ignored an invalid line in the file that lists the"
+                                + " node of each home directory file={} line={}",
+                        file,
+                        number);
             }
         }
         return new Content(node, new HomeLocations(entries));

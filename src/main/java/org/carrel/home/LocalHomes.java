@@ -47,7 +47,11 @@ public final class LocalHomes implements Homes {
         Optional<NodeName> before = content.node().filter(name -> !name.equals(me) && !copied);
         if (before.isPresent()) {
             book = renamed(book, before.get(), me);
-            log.info("this node was renamed, so the recorded locations of" + " its home directories were updated from={} to={}", before.get(), me);
+            log.info(
+                    "this node was renamed, so the recorded locations of"
+                            + " its home directories were updated from={} to={}",
+                    before.get(),
+                    me);
         }
         if (!content.node().equals(Optional.of(me)) || book != content.book()) file.write(me, book);
         return new LocalHomes(me, file, keepsFiles, book);
@@ -116,7 +120,8 @@ public final class LocalHomes implements Homes {
         if (book.of(user).isPresent()) return;
         if (book.entries().size() >= HomeLocations.MOST)
             log.error(
-                    "could not record which node stores a user's home directory, because" + " the limit on home directories has been reached user={} most={}",
+                    "could not record which node stores a user's home directory, because"
+                            + " the limit on home directories has been reached user={} most={}",
                     user,
                     HomeLocations.MOST);
         else if (put(book.with(user, entry))) log.info("home created user={} node={}", user, me);
@@ -129,7 +134,11 @@ public final class LocalHomes implements Homes {
         before.entries().forEach((user, entry) -> {
             NodeName now = book.of(user).orElseThrow();
             if (entry.node().equals(me) && !now.equals(me))
-                log.warn("a user's home directory is now on another node; the" + " old files on this node are kept user={} node={}", user, now);
+                log.warn(
+                        "a user's home directory is now on another node; the"
+                                + " old files on this node are kept user={} node={}",
+                        user,
+                        now);
         });
     }
 
@@ -186,7 +195,9 @@ public final class LocalHomes implements Homes {
             file.write(me, next);
         } catch (IOException full) {
             log.error(
-                    "could not save the locations of home directories, so recent" + " changes will be lost when Carrel restarts cause={}", full.toString());
+                    "could not save the locations of home directories, so recent"
+                            + " changes will be lost when Carrel restarts cause={}",
+                    full.toString());
         }
         return true;
     }

@@ -76,8 +76,8 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
                             .filter(move -> move.state() == Move.State.COPYING)
                             .count()
                     >= MOVES_AT_ONCE)
-                return new Answer.Refused<>(
-                        "too many home directories are being moved to " + homes.me() + "; wait until a move has finished");
+                return new Answer.Refused<>("too many home directories are being moved to " + homes.me()
+                        + "; wait until a move has finished");
             Move present = moves.get(user);
             if (present != null && present.state() == Move.State.COPYING) return new Answer.Done<>(present);
             begun = new Move(user, from, homes.me(), Move.State.COPYING, 0, "", time.instant());
@@ -141,7 +141,8 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
             old.arrived(user, entry);
         } catch (IOException silent) {
             log.warn(
-                    "moved a home directory, but could not notify the node it came from; the old" + " files are still in their original place on that node user={} cause={}",
+                    "moved a home directory, but could not notify the node it came from; the old"
+                            + " files are still in their original place on that node user={} cause={}",
                     user,
                     silent.toString());
         }
@@ -197,7 +198,8 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
     public Piece piece(String parcel, long number) throws IOException, InterruptedException {
         HomeArchive known = homeArchives.get(parcel);
         if (known == null)
-            throw new IOException("the archive of the home directory no longer exists on this node; start the move again");
+            throw new IOException(
+                    "the archive of the home directory no longer exists on this node; start the move again");
         return known.piece(number);
     }
 
@@ -212,7 +214,8 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
         homeArchives.forEach((name, parcel) -> {
             if (parcel.silence().compareTo(ABANDONED) < 0) return;
             log.warn(
-                    "canceled moving a home directory because the receiving" + " node stopped reading the data user={} to={}",
+                    "canceled moving a home directory because the receiving"
+                            + " node stopped reading the data user={} to={}",
                     parcel.user(),
                     parcel.to());
             end(parcel.user());

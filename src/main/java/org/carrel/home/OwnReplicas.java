@@ -160,7 +160,12 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
                     user,
                     old,
                     isAnything ? Optional.of(new Returned(user, old, time.instant(), directory)) : Optional.empty());
-            log.info("received files from the node that previously stored a" + " user's home directory user={} from={} differ={}", user, old, isAnything);
+            log.info(
+                    "received files from the node that previously stored a"
+                            + " user's home directory user={} from={} differ={}",
+                    user,
+                    old,
+                    isAnything);
         });
     }
 

@@ -52,7 +52,8 @@ final class ReplicaList {
             Files.readAllLines(file).forEach(this::read);
         } catch (IOException unreadable) {
             log.error(
-                    "could not read the list of home directory replicas, so the" + " replicas will be created again file={} cause={}",
+                    "could not read the list of home directory replicas, so the"
+                            + " replicas will be created again file={} cause={}",
                     file,
                     unreadable.toString());
         }
@@ -128,7 +129,8 @@ final class ReplicaList {
             write();
         } catch (IOException full) {
             log.error(
-                    "could not record on disk that a home directory was restored, so the" + " record will be lost when Carrel restarts user={} cause={}",
+                    "could not record on disk that a home directory was restored, so the"
+                            + " record will be lost when Carrel restarts user={} cause={}",
                     replica.user(),
                     full.toString());
         }

@@ -192,7 +192,8 @@ public final class JupyterDriver implements KindDriver {
                     named.isEmpty()
                             ? "Jupyter is not installed; run apt-get install jupyter-notebook"
                                     + " r-cran-irkernel, or install jupyterlab if your system provides it"
-                            : "the program " + named + " was not found; set `command` to " + LAB + ", " + NOTEBOOK + ", or the full path of one of them");
+                            : "the program " + named + " was not found; set `command` to " + LAB + ", " + NOTEBOOK
+                                    + ", or the full path of one of them");
         if (app.directory().isPresent()
                 && !Files.isDirectory(Path.of(app.directory().get())))
             return Optional.of("directory not found: " + app.directory().get());

@@ -130,7 +130,8 @@ public final class RStudioDriver implements KindDriver {
         String account = attachment
                 .accountOf(user)
                 .orElseThrow(
-                        () -> new IllegalArgumentException(user + " has no system account for this RStudio Server; an" + " administrator can assign one in the app's `accounts` setting"));
+                        () -> new IllegalArgumentException(user + " has no system account for this RStudio Server; an"
+                                + " administrator can assign one in the app's `accounts` setting"));
         return Optional.of(new SignOn(account, Optional.of(attachment.key())));
     }
 
@@ -214,12 +215,15 @@ public final class RStudioDriver implements KindDriver {
 
     private Optional<String> launchObstacle(App app) {
         if (apart)
-            return Optional.of("starting a separate RStudio Server for each session requires system accounts, but" + " sessions on this node run with uids that Carrel assigns. To use the system's" + " RStudio Server instead, set rserver, secure-cookie-key and accounts for the app");
+            return Optional.of("starting a separate RStudio Server for each session requires system accounts, but"
+                    + " sessions on this node run with uids that Carrel assigns. To use the system's"
+                    + " RStudio Server instead, set rserver, secure-cookie-key and accounts for the app");
         String named = app.command().isEmpty() ? "" : app.command().getFirst();
         boolean there = named.isEmpty() ? program().isPresent() : Files.isExecutable(Path.of(named));
         return there
                 ? Optional.empty()
-                : Optional.of("the program " + (named.isEmpty() ? PROGRAM : named) + " was not found; install RStudio Server, or set `command` to the path of rserver");
+                : Optional.of("the program " + (named.isEmpty() ? PROGRAM : named)
+                        + " was not found; install RStudio Server, or set `command` to the path of rserver");
     }
 
     private Optional<Path> program() {

@@ -103,12 +103,13 @@ public final class WebDriver implements KindDriver {
         if (app.command().isEmpty() && !app.isContained())
             return Optional.of("the setting command is missing; set it to the program that starts the app");
         if (!uses(app, SOCKET) && !uses(app, PORT) && !app.isContained())
-            return Optional.of(
-                    "the setting command must contain {socket} or {port}, so" + " that Carrel can tell the app where to listen");
+            return Optional.of("the setting command must contain {socket} or {port}, so"
+                    + " that Carrel can tell the app where to listen");
         if (uses(app, SOCKET) && uses(app, PORT))
             return Optional.of("the setting command contains both {socket} and {port}; use only one of them");
         if (ownPort(app).isPresent() && !installedPrograms.has("perl"))
-            return Optional.of("Perl is not installed, and Carrel needs it to keep other users from connecting" + " to the app's port; install perl, or make the app listen on {socket}");
+            return Optional.of("Perl is not installed, and Carrel needs it to keep other users from connecting"
+                    + " to the app's port; install perl, or make the app listen on {socket}");
         if (app.directory().isPresent()
                 && !Files.isDirectory(Path.of(app.directory().get())))
             return Optional.of("directory not found: " + app.directory().get());

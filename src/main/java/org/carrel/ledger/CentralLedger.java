@@ -105,7 +105,8 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
     boolean attempt() {
         try {
             copy();
-            if (trouble.isPresent()) log.info("resumed copying usage records to the ledger database database={}", central.name());
+            if (trouble.isPresent())
+                log.info("resumed copying usage records to the ledger database database={}", central.name());
             trouble = Optional.empty();
             return true;
         } catch (SQLException | LinkageError away) {
@@ -120,7 +121,8 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
     private boolean waits(String why) {
         if (trouble.isEmpty())
             log.warn(
-                    "the ledger database is unavailable, so new rows are kept" + " on this node for now database={} cause=\"{}\"",
+                    "the ledger database is unavailable, so new rows are kept"
+                            + " on this node for now database={} cause=\"{}\"",
                     central.name(),
                     why);
         trouble = Optional.of("could not write to the ledger database " + central.name() + ": " + why + "; " + behind

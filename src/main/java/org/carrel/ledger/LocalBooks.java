@@ -214,7 +214,8 @@ public final class LocalBooks implements AutoCloseable {
         close();
         String why = Books.why(cause);
         String what = "could not write to the ledger " + books.name() + ": " + why;
-        if (trouble.isEmpty()) log.warn("could not write to the ledger, so new rows are kept in memory for now cause=\"{}\"", why);
+        if (trouble.isEmpty())
+            log.warn("could not write to the ledger, so new rows are kept in memory for now cause=\"{}\"", why);
         trouble = Optional.of(what);
         return new IOException(what, cause);
     }

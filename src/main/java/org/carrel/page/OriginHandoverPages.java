@@ -216,7 +216,8 @@ final class OriginHandoverPages {
     Answer enter(Request request, Destination.BesideService place) throws InterruptedException {
         String copy = request.parameters().getOrDefault("copy", "");
         if (!SessionId.isWellFormed(copy))
-            return Problems.of(request.head(), 400, "the URL is incomplete: the parameter 'copy' is missing or invalid");
+            return Problems.of(
+                    request.head(), 400, "the URL is incomplete: the parameter 'copy' is missing or invalid");
         Origin origin = new Origin.OfService(place.app());
         return enter(request, new SessionId(copy), origin, Addresses.BESIDE + "/web");
     }
@@ -261,7 +262,10 @@ final class OriginHandoverPages {
     }
 
     private Answer unreached(Request request, SessionId session, IOException silent, String web) {
-        LOG.warn("could not pass the user's sign-in on to the app session session={} cause=\"{}\"", session, silent.getMessage());
+        LOG.warn(
+                "could not pass the user's sign-in on to the app session session={} cause=\"{}\"",
+                session,
+                silent.getMessage());
         Optional<Session> own = request.principal().flatMap(who -> means.own(session, who));
         if (own.isPresent() && means.isUnreachable(session))
             return PageWriter.redirect(

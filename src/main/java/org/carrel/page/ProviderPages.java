@@ -104,7 +104,9 @@ final class ProviderPages {
                         next,
                         provider,
                         "clocks",
-                        "The clocks do not match: the time is " + clocks.theirs() + " at " + provider.title() + " but " + clocks.ours() + " on this server; an administrator must correct whichever clock is wrong",
+                        "The clocks do not match: the time is " + clocks.theirs() + " at " + provider.title() + " but "
+                                + clocks.ours()
+                                + " on this server; an administrator must correct whichever clock is wrong",
                         Optional.of(clocks));
             case Verdict.Refused _, Verdict.Vouched _ ->
                 again(

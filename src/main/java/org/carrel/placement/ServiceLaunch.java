@@ -78,7 +78,8 @@ final class ServiceLaunch {
             Thread.currentThread().interrupt();
             say(
                     What.SHORT,
-                    "the launch was interrupted because this node is shutting" + " down; launch the service again from another node");
+                    "the launch was interrupted because this node is shutting"
+                            + " down; launch the service again from another node");
         } catch (RuntimeException broken) {
             log.error("service launch failed unexpectedly app={}", app, broken);
             say(What.SHORT, "an internal error occurred; check this node's log");

@@ -96,7 +96,10 @@ final class AdoptedMachines {
     }
 
     private void end(SlotToken token, String why) throws IOException {
-        log.info("terminated a machine that was launched by the" + " service that Carrel replaced token={} why=\"{}\"", token, why);
+        log.info(
+                "terminated a machine that was launched by the service that Carrel replaced token={} why=\"{}\"",
+                token,
+                why);
         engine.terminate(token);
     }
 

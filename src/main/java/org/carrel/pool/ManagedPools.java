@@ -221,8 +221,8 @@ public final class ManagedPools implements Pools, AutoCloseable {
     public Wanted want(String name, UserId user) throws IOException, InterruptedException {
         Managed pool = pool(name);
         if (!pool.inherited().isKnown(PATIENCE))
-            throw new IOException(
-                    "the cloud provider has not yet listed the machines that" + " Carrel takes over from the service it replaced");
+            throw new IOException("the cloud provider has not yet listed the machines that"
+                    + " Carrel takes over from the service it replaced");
         Optional<Place> inherited = pool.inherited().of(user);
         if (inherited.isPresent()) return new Given(inherited.get());
         if (choice(pool.settings()).draining() && !has(pool.manager(), user))
@@ -327,7 +327,8 @@ public final class ManagedPools implements Pools, AutoCloseable {
             pool(settings.name()).manager().rule(rules).get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | CancellationException | TimeoutException busy) {
             log.warn(
-                    "could not apply the manual change to the pool immediately;" + " the change will take effect later pool={} cause=\"{}\"",
+                    "could not apply the manual change to the pool immediately;"
+                            + " the change will take effect later pool={} cause=\"{}\"",
                     settings.name(),
                     busy.toString());
         }

@@ -71,8 +71,8 @@ public final class OrderWords {
             return switch (order) {
                 case "ask" -> new MachineOrder.Ask();
                 case "claim" ->
-                    new MachineOrder.Claim(
-                            who.orElseThrow(() -> new IllegalArgumentException("a request to assign a machine must specify a user")));
+                    new MachineOrder.Claim(who.orElseThrow(
+                            () -> new IllegalArgumentException("a request to assign a machine must specify a user")));
                 case "retire" -> new MachineOrder.Retire(who, Duration.ofSeconds(unused), rests);
                 default -> throw new IllegalArgumentException("unknown command for the machine's agent");
             };

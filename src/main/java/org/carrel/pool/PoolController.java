@@ -204,7 +204,10 @@ final class PoolController implements AutoCloseable {
     private void beginAgain(long epoch) {
         if (isBeginning) return;
         isBeginning = true;
-        log.info("detected a newer manager for this pool; both managers will keep running pool={} epoch={}", name(), epoch);
+        log.info(
+                "detected a newer manager for this pool; both managers will keep running pool={} epoch={}",
+                name(),
+                epoch);
         begin(() -> {
             List<Run> month = month();
             post(() -> {
@@ -224,7 +227,8 @@ final class PoolController implements AutoCloseable {
             Thread.currentThread().interrupt();
         } catch (IOException unread) {
             log.warn(
-                    "could not read the usage ledger, so this month's cost" + " will be underestimated pool={} cause=\"{}\"",
+                    "could not read the usage ledger, so this month's cost"
+                            + " will be underestimated pool={} cause=\"{}\"",
                     name(),
                     unread.toString());
         }

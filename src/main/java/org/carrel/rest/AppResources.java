@@ -43,7 +43,10 @@ final class AppResources {
     List<Route> routes() {
         return List.of(
                 Route.get(ApiWords.APPS, "listApps", "List the apps that you can start")
-                        .answers(200, new Shape.ListOf(AppInfo.class), "the apps, in the same order as in the app catalog")
+                        .answers(
+                                200,
+                                new Shape.ListOf(AppInfo.class),
+                                "the apps, in the same order as in the app catalog")
                         .by(this::list),
                 Route.get(ApiWords.APPS + "/{id}", "getApp", "Get an app")
                         .answers(200, new Shape.Record(AppInfo.class), "the app")
@@ -52,11 +55,13 @@ final class AppResources {
                 Route.get(
                                 ApiWords.APPS + "/{id}/choices",
                                 "getChoices",
-                                "List an app's startup options, with an estimate for" + " each option of how soon a session would start")
+                                "List an app's startup options, with an estimate for"
+                                        + " each option of how soon a session would start")
                         .parameter(
                                 "chosen",
                                 Type.TEXT,
-                                "the startup options that are already selected, as" + " NAME=VALUE pairs such as size=large,r=4.5")
+                                "the startup options that are already selected, as"
+                                        + " NAME=VALUE pairs such as size=large,r=4.5")
                         .answers(
                                 200,
                                 new Shape.ListOf(ChoiceInfo.class),

@@ -42,7 +42,8 @@ final class AuditResources {
                 .parameter(
                         "user",
                         Type.TEXT,
-                        "return only actions that this user performed, and actions" + " that affected this user or this user's sessions")
+                        "return only actions that this user performed, and actions"
+                                + " that affected this user or this user's sessions")
                 .parameter(
                         "what",
                         Type.TEXT,

@@ -28,7 +28,8 @@ import org.carrel.rest.Route.Shape;
 /// Courses, for administrators and for whoever manages all their apps. For others they don't exist.
 final class CourseResources {
     private static final String ONE = ApiWords.COURSES + "/{id}";
-    private static final String NONE = "the course does not exist, or you are not a manager of the apps that the course uses";
+    private static final String NONE =
+            "the course does not exist, or you are not a manager of the apps that the course uses";
     private static final String FIXED =
             "the course is defined in the settings file, or this node does not have the gateway role";
 
@@ -84,7 +85,8 @@ final class CourseResources {
                 Route.get(
                                 ONE + "/attendance",
                                 "attendance",
-                                "Show who attended a course meeting and which sessions" + " failed; the meeting must be within the last month")
+                                "Show who attended a course meeting and which sessions"
+                                        + " failed; the meeting must be within the last month")
                         .parameter(
                                 "week",
                                 Type.WHOLE_NUMBER,
@@ -106,7 +108,8 @@ final class CourseResources {
                 if (!own.contains(app))
                     throw call.refuse(
                             403,
-                            "you are not a manager of the app " + app + "; ask an administrator to add you to the setting `managers` of that app");
+                            "you are not a manager of the app " + app
+                                    + "; ask an administrator to add you to the setting `managers` of that app");
             courses.book().put(changeable(call, course));
         } catch (IllegalArgumentException senseless) {
             throw call.refuse(400, String.valueOf(senseless.getMessage()));

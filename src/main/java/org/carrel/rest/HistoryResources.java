@@ -50,7 +50,8 @@ final class HistoryResources {
                 .parameter(
                         "all",
                         Type.YES_OR_NO,
-                        "include the sessions of all users; administrators can always use this" + " parameter, and an app's managers can use it together with the 'app' parameter")
+                        "include the sessions of all users; administrators can always use this"
+                                + " parameter, and an app's managers can use it together with the 'app' parameter")
                 .parameter(
                         "most",
                         Type.WHOLE_NUMBER,

@@ -82,12 +82,18 @@ final class HomeResources {
                         .fails(
                                 404,
                                 "the user does not exist, or you asked about another user and are not an administrator")
-                        .fails(409, "the home directory has no replica, or the node that" + " stores the home directory is still reachable")
+                        .fails(
+                                409,
+                                "the home directory has no replica, or the node that"
+                                        + " stores the home directory is still reachable")
                         .by(this::restore),
                 Route.post(ONE + "/move", "moveHome", "Move a user's home directory to another node")
                         .to(Access.ADMIN)
                         .takes(HomeMoveRequest.class)
-                        .answers(202, one, "the move has started; to check the progress, request the home directory's location")
+                        .answers(
+                                202,
+                                one,
+                                "the move has started; to check the progress, request the home directory's location")
                         .fails(404, "the node or the user does not exist")
                         .fails(409, "the home directory cannot be moved right now")
                         .fails(503, "the destination node is not responding")

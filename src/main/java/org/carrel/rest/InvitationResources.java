@@ -51,7 +51,8 @@ final class InvitationResources {
         if (apiCall.request().proof() != Proof.LOCAL)
             throw apiCall.refuse(
                     403,
-                    "join tokens can only be created on the node itself; run `carrel" + " invite` on the node as root or as the user that Carrel runs as");
+                    "join tokens can only be created on the node itself; run `carrel"
+                            + " invite` on the node as root or as the user that Carrel runs as");
         InvitationRequest wanted = apiCall.body(InvitationRequest.class);
         long seconds = Optional.ofNullable(wanted.expiresIn()).orElse(USUAL_SECONDS);
         if (seconds < LEAST_SECONDS || seconds > MOST_SECONDS)
@@ -73,7 +74,9 @@ final class InvitationResources {
                         .with("Cache-Control", "no-store");
             }
             case Invited.Crowded() ->
-                throw apiCall.refuse(429, "the maximum number of valid join tokens has been reached; wait until some of them expire");
+                throw apiCall.refuse(
+                        429,
+                        "the maximum number of valid join tokens has been reached; wait until some of them expire");
             case Invited.Impossible(var why) -> throw apiCall.refuse(409, why);
         };
     }

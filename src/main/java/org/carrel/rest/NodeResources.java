@@ -99,7 +99,8 @@ final class NodeResources {
                         .fails(404, "the node does not exist")
                         .fails(
                                 409,
-                                "the node is still reachable, or the request sets 'revoke' but the" + " node that received the request cannot revoke other nodes")
+                                "the node is still reachable, or the request sets 'revoke' but the"
+                                        + " node that received the request cannot revoke other nodes")
                         .by(this::forget),
                 Route.get(ApiWords.TIMELINE, "timeline", "List recent node events, newest first")
                         .answers(200, new Shape.ListOf(HappenedInfo.class), "at most " + NodeTimeline.MOST + " events")

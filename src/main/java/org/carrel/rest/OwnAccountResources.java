@@ -51,7 +51,8 @@ final class OwnAccountResources {
                         .answers(
                                 204,
                                 new Shape.Nothing(),
-                                "you are signed out in your other browsers; your" + " tokens and running app sessions are not affected")
+                                "you are signed out in your other browsers; your"
+                                        + " tokens and running app sessions are not affected")
                         .by(this::signOutElsewhere),
                 Route.post(ApiWords.OWN_PASSWORD, "changePassword", "Change your password")
                         .to(Access.PASSWORD)

@@ -47,13 +47,15 @@ final class PoolResources {
                 change(
                                 "resize",
                                 "resizePool",
-                                "Resize a pool; the new size overrides the settings" + " file until you change the size in that file")
+                                "Resize a pool; the new size overrides the settings"
+                                        + " file until you change the size in that file")
                         .takes(PoolSizeRequest.class)
                         .by(this::resize),
                 change(
                                 "drain",
                                 "drainPool",
-                                "Drain a pool: stop assigning its machines to users," + " and terminate each machine once it is unused")
+                                "Drain a pool: stop assigning its machines to users,"
+                                        + " and terminate each machine once it is unused")
                         .by(apiCall -> drain(apiCall, true)),
                 change("undrain", "undrainPool", "Let a drained pool assign machines to users again")
                         .by(apiCall -> drain(apiCall, false)),
@@ -78,7 +80,8 @@ final class PoolResources {
 
     private Answer resize(ApiCall apiCall) throws IOException, InterruptedException {
         PoolSizeRequest wanted = apiCall.body(PoolSizeRequest.class);
-        if (wanted.minFree() == null && wanted.max() == null) throw apiCall.refuse(400, "the request must contain the field minFree, the field max, or both");
+        if (wanted.minFree() == null && wanted.max() == null)
+            throw apiCall.refuse(400, "the request must contain the field minFree, the field max, or both");
         String pool = pool(apiCall).rules().name();
         Entry entry =
                 Entry.of(What.POOL_CHANGE, apiCall.asker().user(), Entry.OK).with("pool", pool);

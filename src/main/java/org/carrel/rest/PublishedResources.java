@@ -146,18 +146,19 @@ final class PublishedResources {
                         .takes(PublishedVariablesRequest.class)
                         .answers(200, APP, "the updated app")
                         .by(refusing(this::setVariables)),
-                changing(Route.post(
-                                ONE + "/title",
-                                "renamePublished",
-                                "Rename a published app; once the app has been deployed, renaming does not change its URL"))
+                changing(
+                                Route.post(
+                                        ONE + "/title",
+                                        "renamePublished",
+                                        "Rename a published app; once the app has been deployed, renaming does not change its URL"))
                         .takes(PublishedNamesRequest.class)
                         .answers(200, APP, "the updated app")
                         .by(refusing(this::rename)),
-                changing(
-                                Route.post(
-                                        ONE + "/trust",
-                                        "trustPublished",
-                                        "Mark a published app as trusted, which allows the app to run" + " under the portal's host name (administrators only)"))
+                changing(Route.post(
+                                ONE + "/trust",
+                                "trustPublished",
+                                "Mark a published app as trusted, which allows the app to run"
+                                        + " under the portal's host name (administrators only)"))
                         .takes(PublishedTrustRequest.class)
                         .answers(200, APP, "the updated app")
                         .by(refusing(this::trust)));

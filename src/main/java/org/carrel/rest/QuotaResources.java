@@ -82,10 +82,15 @@ final class QuotaResources {
                         .answers(
                                 200,
                                 new Shape.ListOf(QuotaInfo.class),
-                                "the quotas of all users who have a session, a" + " temporary quota increase or recorded session time")
+                                "the quotas of all users who have a session, a"
+                                        + " temporary quota increase or recorded session time")
                         .by(this::list),
                 Route.get(ONE, "getQuota", "Get your quota and usage; administrators can get them for any user")
-                        .answers(200, one, "the user's limits and temporary quota increases, and the" + " session time that the user has used this week")
+                        .answers(
+                                200,
+                                one,
+                                "the user's limits and temporary quota increases, and the"
+                                        + " session time that the user has used this week")
                         .fails(
                                 404,
                                 "the user does not exist, or you asked about another user and are not an administrator")
@@ -195,7 +200,9 @@ final class QuotaResources {
                 }
         if (!found)
             throw apiCall.refuse(
-                    404, "temporary quota increase not found; see " + ApiWords.QUOTAS + "/" + user + " for the user's current increases");
+                    404,
+                    "temporary quota increase not found; see " + ApiWords.QUOTAS + "/" + user
+                            + " for the user's current increases");
         audit.note(Entry.of(What.QUOTA_GRANT, apiCall.asker().user(), "ended")
                 .with("to", user)
                 .with("grant", id)
@@ -208,7 +215,9 @@ final class QuotaResources {
             nodes.at(node).change(Metadata.Change.remove(Grant.key(id)));
         } catch (IOException silent) {
             throw apiCall.refuse(
-                    503, node + " stores this temporary quota increase and is not" + " responding; try again when the node is back up");
+                    503,
+                    node + " stores this temporary quota increase and is not"
+                            + " responding; try again when the node is back up");
         }
     }
 

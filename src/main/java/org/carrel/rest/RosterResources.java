@@ -39,23 +39,26 @@ final class RosterResources {
     }
 
     List<Route> routes() {
-        return List.of(Route.post(
-                        ApiWords.ROSTER, "importUsers", "Import users from a class list (CSV) or a users file")
-                .to(Access.ADMIN_PASSWORD)
-                .takesFile("text/csv")
-                .parameter(
-                        "apply",
-                        Parameter.Type.YES_OR_NO,
-                        "apply the import; without this parameter, the response is only a preview")
-                .parameter("groups", Parameter.Type.TEXT, "a comma-separated list of groups; all imported users are added to these groups")
-                .parameter(
-                        "mail",
-                        Parameter.Type.YES_OR_NO,
-                        "email the invitation links to the addresses in the class list")
-                .answers(200, new Shape.Record(RosterInfo.class), "the import result for each line of the file")
-                .fails(409, "no mail server is configured")
-                .fails(413, "the uploaded file is too large")
-                .by(this::take));
+        return List.of(
+                Route.post(ApiWords.ROSTER, "importUsers", "Import users from a class list (CSV) or a users file")
+                        .to(Access.ADMIN_PASSWORD)
+                        .takesFile("text/csv")
+                        .parameter(
+                                "apply",
+                                Parameter.Type.YES_OR_NO,
+                                "apply the import; without this parameter, the response is only a preview")
+                        .parameter(
+                                "groups",
+                                Parameter.Type.TEXT,
+                                "a comma-separated list of groups; all imported users are added to these groups")
+                        .parameter(
+                                "mail",
+                                Parameter.Type.YES_OR_NO,
+                                "email the invitation links to the addresses in the class list")
+                        .answers(200, new Shape.Record(RosterInfo.class), "the import result for each line of the file")
+                        .fails(409, "no mail server is configured")
+                        .fails(413, "the uploaded file is too large")
+                        .by(this::take));
     }
 
     private Answer take(ApiCall apiCall) throws IOException, InterruptedException {

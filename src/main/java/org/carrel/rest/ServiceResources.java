@@ -62,7 +62,10 @@ final class ServiceResources {
         return List.of(
                 Route.get(ApiWords.SERVICES, "listServices", "List the services and their replicas")
                         .to(Access.ADMIN)
-                        .answers(200, new Shape.ListOf(ServiceInfo.class), "the services, in the same order as in the app catalog")
+                        .answers(
+                                200,
+                                new Shape.ListOf(ServiceInfo.class),
+                                "the services, in the same order as in the app catalog")
                         .by(this::list),
                 Route.get(ONE, "getService", "Get a service and its replicas")
                         .to(Access.ADMIN)
@@ -75,11 +78,13 @@ final class ServiceResources {
                         .answers(
                                 200,
                                 new Shape.Stream(),
-                                "a stream of 'step' events until the change to the number of replicas" + " finishes; the change continues even if the client disconnects")
+                                "a stream of 'step' events until the change to the number of replicas"
+                                        + " finishes; the change continues even if the client disconnects")
                         .fails(404, "the service does not exist")
                         .fails(
                                 409,
-                                "this node is already changing the number of replicas of this" + " service, or the setting `per-node` fixes that number")
+                                "this node is already changing the number of replicas of this"
+                                        + " service, or the setting `per-node` fixes that number")
                         .fails(429, "too many event streams are open")
                         .by(this::launch));
     }
@@ -103,7 +108,9 @@ final class ServiceResources {
         if (perNode > 0)
             throw apiCall.refuse(
                     409,
-                    "the setting `per-node` runs " + perNode + " replica(s) of " + app.id() + " on every node; change per-node in the settings file, or" + " exclude a node by running: carrel meta NODE service." + app.id() + "=off");
+                    "the setting `per-node` runs " + perNode + " replica(s) of " + app.id()
+                            + " on every node; change per-node in the settings file, or"
+                            + " exclude a node by running: carrel meta NODE service." + app.id() + "=off");
         return eventStreams.open(apiCall, asker -> {
             Feed<Step> steps = serviceLauncher
                     .launch(app.id(), copies)

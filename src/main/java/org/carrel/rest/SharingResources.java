@@ -87,7 +87,8 @@ final class SharingResources {
                         .answers(
                                 200,
                                 sharing,
-                                "the sharing state of the session; if the app lets" + " administrators join without approval, you have already joined")
+                                "the sharing state of the session; if the app lets"
+                                        + " administrators join without approval, you have already joined")
                         .fails(404, ABSENT)
                         .fails(409, REFUSED)
                         .by(this::ask),
@@ -150,7 +151,8 @@ final class SharingResources {
         if (apiCall.asker().user() instanceof UserId user) return user;
         throw apiCall.refuse(
                 403,
-                "this request must be made as a user, but a request on the node's local" + " socket does not identify a user; send a token that belongs to a user");
+                "this request must be made as a user, but a request on the node's local"
+                        + " socket does not identify a user; send a token that belongs to a user");
     }
 
     private static UserId user(ApiCall apiCall) {

@@ -69,7 +69,8 @@ final class UsageResources {
         if (edges.size() > UsageQuery.EDGES_MOST)
             throw apiCall.refuse(
                     400,
-                    "step: the report would have more than 1000 periods;" + " use a longer period or a shorter date range");
+                    "step: the report would have more than 1000 periods;"
+                            + " use a longer period or a shorter date range");
         boolean machines = apiCall.flag("machines");
         if (machines && !apiCall.asker().isAdmin())
             throw apiCall.refuse(403, "machines: only administrators can view the usage of cloud machines");

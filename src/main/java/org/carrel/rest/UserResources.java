@@ -62,7 +62,8 @@ final class UserResources {
                 Route.post(
                                 ApiWords.USERS,
                                 "addUser",
-                                "Add a user; either specify a password, or get an" + " invitation link with which the user sets a password")
+                                "Add a user; either specify a password, or get an"
+                                        + " invitation link with which the user sets a password")
                         .to(Access.ADMIN_PASSWORD)
                         .takes(NewUserRequest.class)
                         .answers(
@@ -77,7 +78,8 @@ final class UserResources {
                 change(
                                 "password",
                                 "setPassword",
-                                "Set a user's password and sign the user out of all" + " browsers where the old password was used")
+                                "Set a user's password and sign the user out of all"
+                                        + " browsers where the old password was used")
                         .takes(PasswordRequest.class)
                         .by(call -> changed(
                                 call,
@@ -116,7 +118,10 @@ final class UserResources {
                         .fails(404, "the user does not exist or is defined in a users file")
                         .fails(409, "the user signs in through an identity provider and has no password in Carrel")
                         .by(this::invite),
-                Route.delete(ONE, "removeUser", "Remove a user; their files are kept and their app sessions keep running")
+                Route.delete(
+                                ONE,
+                                "removeUser",
+                                "Remove a user; their files are kept and their app sessions keep running")
                         .to(Access.ADMIN_PASSWORD)
                         .answers(204, new Shape.Nothing(), "the user was removed and can no longer sign in")
                         .fails(404, "the user does not exist or is defined in a users file")

@@ -132,7 +132,10 @@ final class ClusterSide implements AutoCloseable {
     static Optional<ClusterKey> key(Settings settings) throws IOException {
         if (!Files.exists(settings.cluster().key())) return Optional.empty();
         if (!Privileges.isRoot())
-            throw new IOException("a cluster node must be started as root. Otherwise, sessions would run" + " as the same user as Carrel and could read the cluster key " + settings.cluster().key() + ". Start Carrel as root, or move the key elsewhere to run a single node");
+            throw new IOException("a cluster node must be started as root. Otherwise, sessions would run"
+                    + " as the same user as Carrel and could read the cluster key "
+                    + settings.cluster().key()
+                    + ". Start Carrel as root, or move the key elsewhere to run a single node");
         return Optional.of(ClusterKey.open(settings.cluster().key()));
     }
 
@@ -273,7 +276,9 @@ final class ClusterSide implements AutoCloseable {
         Path aside = ledger.resolve("ledger.of-" + other);
         if (Books.layAside(ledger, aside))
             log.warn(
-                    "this disk appears to be a copy of another node's disk, so that node's usage ledger was" + " moved to a separate directory to avoid counting its usage twice. If the disk was moved" + " here rather than copied, stop Carrel and move the ledger files back from={} to={}",
+                    "this disk appears to be a copy of another node's disk, so that node's usage ledger was"
+                            + " moved to a separate directory to avoid counting its usage twice. If the disk was moved"
+                            + " here rather than copied, stop Carrel and move the ledger files back from={} to={}",
                     aside,
                     ledger);
         return me;
@@ -363,7 +368,8 @@ final class ClusterSide implements AutoCloseable {
         for (DoorCounts.Turned why : DoorCounts.Turned.values())
             metrics.counter(
                     "carrel_door_turned_away",
-                    "Connections from other nodes, including connections to" + " sessions, that were rejected at the peer port",
+                    "Connections from other nodes, including connections to"
+                            + " sessions, that were rejected at the peer port",
                     Map.of("why", why.word()),
                     () -> counts.turned(why));
         for (PeerRefusals.Cause cause : PeerRefusals.Cause.values())

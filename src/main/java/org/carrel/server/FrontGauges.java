@@ -46,14 +46,20 @@ final class FrontGauges {
                 of,
                 counts::served);
         metrics.counter(
-                "carrel_front_elsewhere", "Number of times that a service replica did not accept a client", of, counts::elsewhere);
+                "carrel_front_elsewhere",
+                "Number of times that a service replica did not accept a client",
+                of,
+                counts::elsewhere);
         metrics.counter(
                 "carrel_front_refused_commands", "Client commands that were blocked", of, counts::refusedCommands);
         metrics.counter("carrel_front_bytes_from_clients", "Bytes received", of, counts::fromClients);
         metrics.counter("carrel_front_bytes_to_clients", "Bytes sent", of, counts::toClients);
         counts.timedBy(
                 metrics.times(
-                        "carrel_front_wait", "Time that a client waits after connecting until it is assigned to a service replica", of, TIMES),
+                        "carrel_front_wait",
+                        "Time that a client waits after connecting until it is assigned to a service replica",
+                        of,
+                        TIMES),
                 metrics.times("carrel_front_answer", "Time from a request to the start of its response", of, TIMES));
         for (Ended why : Ended.values())
             metrics.counter(

@@ -82,7 +82,8 @@ final class InCluster implements Members, AutoCloseable {
                 () -> membership.isMember() ? 1 : 0);
         metrics.counter(
                 "carrel_cluster_candidates_passed_over",
-                "Possible peers that node discovery found but ignored," + " because a limit on their number was reached",
+                "Possible peers that node discovery found but ignored,"
+                        + " because a limit on their number was reached",
                 Map.of(),
                 membership::passedOver);
     }

@@ -162,7 +162,10 @@ public final class Launchers implements AutoCloseable {
             if (rights.contains(PosixFilePermission.GROUP_READ)
                     && Files.getAttribute(file, "unix:gid").equals(account.gid())) return;
             throw new IOException(
-                    file + " must be readable by Carrel's group " + account.gid() + ", but its permissions could not be changed (" + fixed.getReason() + "). If the file is mounted read-only, change the original file: run `chgrp " + account.gid() + "` and `chmod g+r` on it, or run `chmod o+r`",
+                    file + " must be readable by Carrel's group " + account.gid()
+                            + ", but its permissions could not be changed (" + fixed.getReason()
+                            + "). If the file is mounted read-only, change the original file: run `chgrp "
+                            + account.gid() + "` and `chmod g+r` on it, or run `chmod o+r`",
                     fixed);
         }
     }

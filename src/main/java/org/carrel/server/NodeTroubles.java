@@ -36,16 +36,16 @@ record NodeTroubles(LiveAppCatalog catalogue, UsersFile users, List<Troubles> mo
     static List<Trouble> users(Path file, List<Fault> faults) {
         return faults.stream()
                 .limit(MOST)
-                .map(
-                        fault -> fault.line() == 0
-                                ? new Trouble(
-                                        "users",
-                                        file + ": " + fault.what(),
-                                        "fix the users file; Carrel reloads it automatically")
-                                : new Trouble(
-                                        "users",
-                                        file + ":" + fault.line() + ": " + fault.what(),
-                                        "fix this line; Carrel ignores the line until it is" + " fixed, and reloads the users file automatically"))
+                .map(fault -> fault.line() == 0
+                        ? new Trouble(
+                                "users",
+                                file + ": " + fault.what(),
+                                "fix the users file; Carrel reloads it automatically")
+                        : new Trouble(
+                                "users",
+                                file + ":" + fault.line() + ": " + fault.what(),
+                                "fix this line; Carrel ignores the line until it is"
+                                        + " fixed, and reloads the users file automatically"))
                 .toList();
     }
 }

@@ -110,7 +110,8 @@ final class PoolSide implements Pools, AutoCloseable {
         }
         byte[] seed = Files.readAllBytes(file);
         if (seed.length != OrderKey.SEED_BYTES)
-            throw new IOException(file + " is damaged. It holds the only key that the running pool machines accept;" + " restore the file from a backup, or delete it and terminate those machines");
+            throw new IOException(file + " is damaged. It holds the only key that the running pool machines accept;"
+                    + " restore the file from a backup, or delete it and terminate those machines");
         return seed;
     }
 

@@ -61,7 +61,9 @@ final class PoolsOfAll implements Pools {
         over.removeIf(key -> !key.startsWith(MANAGES) || now.containsKey(key));
         for (String key : over)
             log.warn(
-                    "this node no longer manages a pool; unless another node manages it, the pool's" + " machines keep running and cost money. To stop them, add the pool to the settings" + " again, drain it, and remove it after its last machine has stopped pool={}",
+                    "this node no longer manages a pool; unless another node manages it, the pool's"
+                            + " machines keep running and cost money. To stop them, add the pool to the settings"
+                            + " again, drain it, and remove it after its last machine has stopped pool={}",
                     key.substring(MANAGES.length()));
         if (!now.isEmpty() || !over.isEmpty()) own.change(new Metadata.Change(now, over));
     }

@@ -52,7 +52,9 @@ final class RetiredSessions {
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         } catch (IllegalArgumentException malformed) {
-            log.warn("ignored an invalid message about open session connections from the previous Carrel process", malformed);
+            log.warn(
+                    "ignored an invalid message about open session connections from the previous Carrel process",
+                    malformed);
         }
     }
 }

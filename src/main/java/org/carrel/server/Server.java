@@ -261,7 +261,8 @@ public final class Server implements AutoCloseable {
             metrics.counter("carrel.audit.entries", "Entries written to the audit log", Map.of(), audit::written);
             metrics.counter(
                     "carrel.audit.lost",
-                    "Audit entries that could not be written to the audit" + " log and went to Carrel's main log instead",
+                    "Audit entries that could not be written to the audit"
+                            + " log and went to Carrel's main log instead",
                     Map.of(),
                     audit::lost);
 
@@ -621,7 +622,8 @@ public final class Server implements AutoCloseable {
                 () -> opened.ends().getEpochSecond());
         metrics.gauge(
                 "carrel_certificate_faults",
-                "1 if the TLS certificate is about to expire, or if the" + " certificate files were changed and cannot be loaded",
+                "1 if the TLS certificate is about to expire, or if the"
+                        + " certificate files were changed and cannot be loaded",
                 Map.of(),
                 () -> opened.problem().isPresent() ? 1 : 0);
         return Optional.of(opened);

@@ -97,7 +97,10 @@ public final class StartupChecks {
 
     private static void nobodyElse(Path agent, Path state, Words words) throws IOException, StartException {
         if (isInUse(agent))
-            throw new StartException("Carrel is already running with the state directory " + state + ". To restart it without disconnecting users, run `systemctl reload" + " carrel` (or `carrel upgrade` if Carrel is not a systemd service)." + " To run a second Carrel, choose another directory with " + words.anotherState());
+            throw new StartException("Carrel is already running with the state directory " + state
+                    + ". To restart it without disconnecting users, run `systemctl reload"
+                    + " carrel` (or `carrel upgrade` if Carrel is not a systemd service)."
+                    + " To run a second Carrel, choose another directory with " + words.anotherState());
     }
 
     /// @param agent directory of the agent's own files

@@ -115,8 +115,8 @@ public final class TakeOver {
             busy = predecessor.get().receive(handedConnections);
         } catch (Predecessor.RefusedException refused) {
             drop();
-            throw new StartException("process " + predecessor.get().pid() + " refused to hand over its connections and keeps running: "
-                    + refused.getMessage());
+            throw new StartException("process " + predecessor.get().pid()
+                    + " refused to hand over its connections and keeps running: " + refused.getMessage());
         } catch (EOFException died) {
             say("process " + predecessor.get().pid() + " exited during the handover; starting normally");
         } catch (IOException broken) {

@@ -186,7 +186,9 @@ final class CloudMachine {
         OwnershipRecord.Step step = book.on(epoch, machineOrder, use());
         if (step.told().isPresent() && epoch < highest)
             throw new Violation(
-                    "P13", token + " accepted a command from a pool manager of epoch " + epoch + " after a command from the later epoch " + highest);
+                    "P13",
+                    token + " accepted a command from a pool manager of epoch " + epoch
+                            + " after a command from the later epoch " + highest);
         highest = Math.max(highest, epoch);
         if (step.next().whose() instanceof Ownership.Retired && works()) cloud.world.invariants.ending(this);
         boolean isNew = !(book.whose() instanceof Ownership.Held) && step.next().whose() instanceof Ownership.Held;

@@ -190,7 +190,9 @@ final class FrontWorld {
                 if (isCalm && now - Math.max(copy.roomSince, front.waitsSince()) > UNUSED)
                     Invariants.fail(
                             "P16",
-                            "replica " + copy.number + " has been able to accept a client since time " + copy.roomSince / 1e6 + " s, but clients of TCP listener " + front.number + " have been waiting since time " + front.waitsSince() / 1e6 + " s");
+                            "replica " + copy.number + " has been able to accept a client since time "
+                                    + copy.roomSince / 1e6 + " s, but clients of TCP listener " + front.number
+                                    + " have been waiting since time " + front.waitsSince() / 1e6 + " s");
         if (left > 0 || now < CALM || fronts.stream().anyMatch(SimulatedFront::isBusy)) agenda.in(WATCH, this::watch);
         else end = now + CALM;
     }
@@ -201,6 +203,8 @@ final class FrontWorld {
             if (copy.alive && !copy.gate.isIdle())
                 Invariants.fail(
                         "rest",
-                        "replica " + copy.number + " is not idle at the end of the run: either it has open connections (" + copy.gate.connections() + "), or a TCP listener is still waiting for it");
+                        "replica " + copy.number
+                                + " is not idle at the end of the run: either it has open connections ("
+                                + copy.gate.connections() + "), or a TCP listener is still waiting for it");
     }
 }

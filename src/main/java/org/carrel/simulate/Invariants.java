@@ -94,7 +94,8 @@ final class Invariants {
         if (live > spec.places() || committed.memoryBytes() > spec.gib() * Host.GIB)
             fail(
                     "P1",
-                    agent.host.name + " is over capacity: it runs " + live + " sessions that reserve " + committed + ", but its capacity is only " + spec);
+                    agent.host.name + " is over capacity: it runs " + live + " sessions that reserve " + committed
+                            + ", but its capacity is only " + spec);
     }
 
     private void watchReservation(SimulatedAgent agent, Session session) {
@@ -156,7 +157,9 @@ final class Invariants {
                                 && gateway.toldFor(other, reserve.key()) - promises.underWay(reserve.token()) > TOLD)
                             fail(
                                     "P7",
-                                    reserve.key() + " was started on " + agent.host.name + " by gateway " + gateway.number + ", although the gateway knew that the session was already running on "
+                                    reserve.key() + " was started on " + agent.host.name + " by gateway "
+                                            + gateway.number
+                                            + ", although the gateway knew that the session was already running on "
                                             + other.name);
     }
 

@@ -112,7 +112,8 @@ final class PoolInvariants {
         if (letsGo && free < next.plan().warm())
             fail(
                     "P17",
-                    "pool manager " + manager.number + " released a machine, so fewer machines are free (" + free + ") than it planned: " + next.plan().sentence());
+                    "pool manager " + manager.number + " released a machine, so fewer machines are free (" + free
+                            + ") than it planned: " + next.plan().sentence());
     }
 
     /// In the calm; what is wrong for a moment is a change under way.
@@ -179,7 +180,11 @@ final class PoolInvariants {
                                                 .abs()
                                                 .compareTo(Duration.ofSeconds(1))
                                         <= 0)
-                        .isEmpty()) fail("P14", "the usage ledger does not match what happened: the ledger contains " + entered + ", but the machine's actual run was " + run);
+                        .isEmpty())
+                    fail(
+                            "P14",
+                            "the usage ledger does not match what happened: the ledger contains " + entered
+                                    + ", but the machine's actual run was " + run);
             }
     }
 }

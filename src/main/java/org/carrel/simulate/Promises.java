@@ -68,7 +68,9 @@ final class Promises {
         if (promised.compareTo(token) > 0)
             Invariants.fail(
                     "P7",
-                    reserve.key() + " was started on " + agent.host.name + " with the outdated fencing token " + token + ", although that node had already responded to a request with the newer token " + promised);
+                    reserve.key() + " was started on " + agent.host.name + " with the outdated fencing token " + token
+                            + ", although that node had already responded to a request with the newer token "
+                            + promised);
         begunIn.put(session.id(), token);
         // a copy of a reservation that was refused can still come and find room; its asker takes it back
         boolean isCopy = refused.contains(new Refusal(agent, token));

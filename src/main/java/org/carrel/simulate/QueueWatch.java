@@ -62,7 +62,8 @@ final class QueueWatch {
             if (world.agenda.now() - since > limit)
                 Invariants.fail(
                         "P16",
-                        pair + ": the request is still waiting, although the node has had free capacity since time " + since / 1e6 + " s");
+                        pair + ": the request is still waiting, although the node has had free capacity since time "
+                                + since / 1e6 + " s");
         }
     }
 
@@ -99,7 +100,10 @@ final class QueueWatch {
             else if (world.agenda.now() - entry.getValue().at() > SERVED_WITHIN)
                 Invariants.fail(
                         "P15",
-                        entry.getKey().asker + " has been waiting in the queue since time " + entry.getKey().inLineSince / 1e6 + " s and was overtaken by " + entry.getValue().by() + " at time " + entry.getValue().at() / 1e6 + " s");
+                        entry.getKey().asker + " has been waiting in the queue since time "
+                                + entry.getKey().inLineSince / 1e6 + " s and was overtaken by "
+                                + entry.getValue().by() + " at time "
+                                + entry.getValue().at() / 1e6 + " s");
         }
     }
 

@@ -38,8 +38,8 @@ final class SimulatedCopy {
         if (serves.size() > seats)
             Invariants.fail(
                     "P12",
-                    "replica " + number + " allows at most " + seats + " connections, but the number of connected clients is "
-                            + serves.size());
+                    "replica " + number + " allows at most " + seats
+                            + " connections, but the number of connected clients is " + serves.size());
         if (serves.size() == seats) roomSince = Long.MAX_VALUE;
         return true;
     }

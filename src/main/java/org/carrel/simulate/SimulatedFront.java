@@ -124,7 +124,8 @@ final class SimulatedFront {
     private Client taken(long number) {
         Client client = line.remove(number);
         if (client == null)
-            throw new Violation("lost", "the TCP listener routed client " + number + ", although that client was not in its queue");
+            throw new Violation(
+                    "lost", "the TCP listener routed client " + number + ", although that client was not in its queue");
         return client;
     }
 
@@ -134,7 +135,8 @@ final class SimulatedFront {
         if (!line.isEmpty() && line.firstKey() < client.number())
             Invariants.fail(
                     "P15",
-                    "TCP listener " + number + " routed client " + client.number() + " to a replica while the earlier client " + line.firstKey() + " was still waiting");
+                    "TCP listener " + number + " routed client " + client.number()
+                            + " to a replica while the earlier client " + line.firstKey() + " was still waiting");
         Connection connection = new Connection(client, copy);
         open.add(connection);
         world.agenda.in(GIVEN_UP, () -> {
@@ -195,7 +197,8 @@ final class SimulatedFront {
         if (waited < world.scenario.patience() && line.size() < rules.waiting())
             Invariants.fail(
                     "lost",
-                    "client " + client.number() + " was rejected after waiting " + waited / 1e6 + " s, which is less than its timeout");
+                    "client " + client.number() + " was rejected after waiting " + waited / 1e6
+                            + " s, which is less than its timeout");
     }
 
     // ---- words
@@ -231,10 +234,14 @@ final class SimulatedFront {
     void settled() {
         if (!alive) return;
         if (!seeking.isEmpty())
-            Invariants.fail("lost", "TCP listener " + number + " neither served nor rejected these clients: " + seeking.keySet());
+            Invariants.fail(
+                    "lost",
+                    "TCP listener " + number + " neither served nor rejected these clients: " + seeking.keySet());
         if (balancerState.waiting() > 0 || !words.isEmpty())
             Invariants.fail(
                     "rest",
-                    "TCP listener " + number + " still has waiting clients or unanswered connection requests at the end of the run: " + balancerState.waiting() + ", " + words);
+                    "TCP listener " + number
+                            + " still has waiting clients or unanswered connection requests at the end of the run: "
+                            + balancerState.waiting() + ", " + words);
     }
 }

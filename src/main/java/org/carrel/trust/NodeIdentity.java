@@ -51,7 +51,8 @@ public record NodeIdentity(NodeId id, Optional<NodeId> copiedFrom) {
         NodeIdentity own = new NodeIdentity(newId(), Optional.of(known.id));
         write(file, own.id, here);
         log.warn(
-                "created a new identity for this node, because its disk was" + " cloned from another machine node_id={} copied_from={}",
+                "created a new identity for this node, because its disk was"
+                        + " cloned from another machine node_id={} copied_from={}",
                 own.id,
                 known.id);
         return own;
@@ -79,8 +80,9 @@ public record NodeIdentity(NodeId id, Optional<NodeId> copiedFrom) {
     }
 
     private static IOException damaged(Path file) {
-        return new IOException(
-                file + " is damaged; delete it to give this node a new identity. The node" + " keeps its sessions, but other nodes will see it as a new node." + " Afterward, remove the old node from the cluster with `carrel forget`");
+        return new IOException(file + " is damaged; delete it to give this node a new identity. The node"
+                + " keeps its sessions, but other nodes will see it as a new node."
+                + " Afterward, remove the old node from the cluster with `carrel forget`");
     }
 
     private static void write(Path file, NodeId id, MachineFingerprint machine) throws IOException {

@@ -90,7 +90,10 @@ public final class ShutOutList {
                 .toList()) {
             Word word = list.parsed(line);
             if (list.isSigned(word)) read.put(word.node(), word);
-            else log.warn("ignored a node revocation that was not signed with this cluster's key node_id={}", word.node());
+            else
+                log.warn(
+                        "ignored a node revocation that was not signed with this cluster's key node_id={}",
+                        word.node());
         }
         list.words = Map.copyOf(read);
         return list;

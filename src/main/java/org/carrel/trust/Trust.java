@@ -69,8 +69,11 @@ public final class Trust implements AutoCloseable {
                     : Credentials.make(directory, key, identity.id(), this.roles, now);
         else {
             this.credentials = kept.filter(it -> !it.isOver(now))
-                    .orElseThrow(() ->
-                            new IOException("this node joined with a token, but its certificate is no longer valid: either" + " renewal failed for 90 days, or the certificate was copied from another" + " machine. To join again, move the key directory away, run carrel invite on a" + " node that has the cluster key, then run carrel join on this node"));
+                    .orElseThrow(() -> new IOException(
+                            "this node joined with a token, but its certificate is no longer valid: either"
+                                    + " renewal failed for 90 days, or the certificate was copied from another"
+                                    + " machine. To join again, move the key directory away, run carrel invite on a"
+                                    + " node that has the cluster key, then run carrel join on this node"));
             if (!credentials.invitedFor().containsAll(this.roles))
                 throw new IOException("this node was invited as " + words(credentials.invitedFor())
                         + " and cannot run as " + words(this.roles) + ". Start it with carrel up --roles "
@@ -204,7 +207,8 @@ public final class Trust implements AutoCloseable {
         Optional<String> unfit = fresh.unfit(key.certificate(), identity.id());
         if (unfit.isPresent() || isDue(fresh, now))
             throw new IOException("received an unusable certificate: "
-                    + unfit.orElse("the certificate is already due for renewal or does" + " not have the roles that this node requested"));
+                    + unfit.orElse("the certificate is already due for renewal or does"
+                            + " not have the roles that this node requested"));
         fresh.keep(directory);
         log.info(
                 "another node renewed this node's certificate roles={} until={}",

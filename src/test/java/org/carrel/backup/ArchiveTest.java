@@ -98,7 +98,9 @@ class ArchiveTest {
                 .with(new UserId("ada"), new HomeLocations.Entry(NODE, 1));
         List<String> missing = new ArrayList<>();
         backup(missing);
-        assertThat(missing).contains("the home directories of eve were not backed up, because they are on a node that could not be backed up: n9");
+        assertThat(missing)
+                .contains(
+                        "the home directories of eve were not backed up, because they are on a node that could not be backed up: n9");
         assertThat(missing).noneMatch(it -> it.contains("ada"));
     }
 

@@ -255,7 +255,8 @@ class CheckTest {
         Outcome outcome = check("log: plain\n");
         assertThat(outcome.exit()).isZero();
         assertThat(text(outcome))
-                .contains("users: warning: there are no users yet, so signing in is possible only through an identity provider");
+                .contains(
+                        "users: warning: there are no users yet, so signing in is possible only through an identity provider");
     }
 
     @Test

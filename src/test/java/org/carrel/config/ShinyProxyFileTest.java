@@ -288,7 +288,8 @@ class ShinyProxyFileTest {
                   specs: [{id: a, container-image: a}]
                 """.formatted(signIn));
         assertThat(imported.people()).isEmpty();
-        assertThat(imported.notes().toString()).contains("ShinyProxy ignored the list when set to authentication: " + signIn);
+        assertThat(imported.notes().toString())
+                .contains("ShinyProxy ignored the list when set to authentication: " + signIn);
         assertUsable(imported);
     }
 
@@ -431,7 +432,8 @@ class ShinyProxyFileTest {
                 """);
         assertThat(imported.settings()).contains("groups: [keepers]").doesNotContain("visitors");
         assertThat(said(imported))
-                .anyMatch(note -> note.startsWith("6: this access rule could not work in ShinyProxy, because authentication was turned off"));
+                .anyMatch(note -> note.startsWith(
+                        "6: this access rule could not work in ShinyProxy, because authentication was turned off"));
     }
 
     @Test

@@ -75,7 +75,7 @@ class ServicesTest {
     @Test
     void two_copies_run_are_balanced_come_back_are_adopted_and_end() throws Exception {
         var said = one.command("launch", "2", "site");
-        assertThat(said.said()).contains("n1 | made ready", "n2 | made ready", "copies of site: 2");
+        assertThat(said.said()).contains("n1 | made ready", "n2 | made ready", "replicas of site: 2");
         assertThat(said.status()).isZero();
         Map<String, String> copies = awaitCopies(Set.of("n1", "n2"), Map.of());
         Set<Long> processes = new HashSet<>();

@@ -32,7 +32,8 @@ final class LdapFailures {
         if (said.contains("CertificateExpired") || said.contains("NotAfter"))
             return "the LDAP server's certificate has expired; renew it";
         if (said.contains("No name matching") || said.contains("No subject alternative"))
-            return "the LDAP server's certificate does not match its host name; set" + " `servers` to a host name that appears in the certificate";
+            return "the LDAP server's certificate does not match its host name; set"
+                    + " `servers` to a host name that appears in the certificate";
         if (said.contains("UnknownHost")) return "could not resolve the LDAP server's host name; check `servers`";
         if (code.equals(ResultCode.NO_SUCH_OBJECT))
             return "`base` or `groups-from` does not exist in the LDAP directory";

@@ -150,7 +150,8 @@ public final class PamProcess implements AutoCloseable {
             unanswered = List.copyOf(asked.values());
             asked.clear();
         }
-        if (!unanswered.isEmpty()) LOG.warn("the PAM helper process exited before it answered all requests unanswered={}", unanswered.size());
+        if (!unanswered.isEmpty())
+            LOG.warn("the PAM helper process exited before it answered all requests unanswered={}", unanswered.size());
         for (CompletableFuture<PamAnswer> each : unanswered)
             each.completeExceptionally(new IOException("no response from PAM"));
     }

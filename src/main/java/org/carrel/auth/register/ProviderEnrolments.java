@@ -101,7 +101,11 @@ public final class ProviderEnrolments implements Enrolments, Troubles {
         return switch (elsewhere.of(name)) {
             case Standing.Free() -> Optional.empty();
             case Standing.Taken(var at) -> {
-                LOG.warn("refused a new user, because the user name is already" + " in another node's users file user={} node={}", name, at);
+                LOG.warn(
+                        "refused a new user, because the user name is already"
+                                + " in another node's users file user={} node={}",
+                        name,
+                        at);
                 yield Optional.of(NAME_TAKEN);
             }
             case Standing.Untold(var by) -> {

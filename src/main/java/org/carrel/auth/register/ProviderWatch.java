@@ -70,7 +70,8 @@ public final class ProviderWatch implements Troubles, AutoCloseable {
                         "users",
                         "the identity provider " + id + " has not responded since " + silence.since() + ": "
                                 + silence.why(),
-                        "restore the connection to the identity provider. Until then, the provider's users" + " cannot sign in. Users who are already signed in stay signed in for one day"))));
+                        "restore the connection to the identity provider. Until then, the provider's users"
+                                + " cannot sign in. Users who are already signed in stay signed in for one day"))));
         return all;
     }
 

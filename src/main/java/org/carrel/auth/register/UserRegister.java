@@ -150,7 +150,9 @@ public final class UserRegister implements UserDirectory, SharedUsers, Troubles,
             Optional<RegisteredUser> present = user(it.user());
             if (present.isEmpty() && users.size() + changed.size() >= USERS_MOST) {
                 LOG.error(
-                        "could not store a user received from another node," + " because the user registry is full user={}", it.user());
+                        "could not store a user received from another node,"
+                                + " because the user registry is full user={}",
+                        it.user());
                 continue;
             }
             RegisteredUser merged = present.map(it::merged).orElse(it);
@@ -219,7 +221,8 @@ public final class UserRegister implements UserDirectory, SharedUsers, Troubles,
             all.add(new Trouble(
                     "users",
                     fault,
-                    "in a cluster, the damaged user record is restored automatically" + " from other nodes; on a single node, add the user again"));
+                    "in a cluster, the damaged user record is restored automatically"
+                            + " from other nodes; on a single node, add the user again"));
         if (users.size() >= CROWDED)
             all.add(new Trouble(
                     "users",

@@ -29,7 +29,9 @@ record Manifest(JsonNode json) {
     static Manifest read(Path file) throws IOException, UnpublishableException {
         Manifest manifest = new Manifest(tree(file));
         if (manifest.mode().isEmpty())
-            throw new UnpublishableException(file + " is not a publishing manifest, because it has no metadata.appmode field. Rename the" + " file, because the name manifest.json is reserved for the publishing manifest.");
+            throw new UnpublishableException(
+                    file + " is not a publishing manifest, because it has no metadata.appmode field. Rename the"
+                            + " file, because the name manifest.json is reserved for the publishing manifest.");
         return manifest;
     }
 

@@ -81,7 +81,9 @@ record PermissionCalls(Publishing publishing) {
             if (level.type.equals(text(body, "principal_type")) && level.role.equals(text(body, "role")))
                 return new Grant(level, text(body, "principal_guid"));
         throw new PublishRefusal(
-                400, "principal_type and role: a user's role must be 'viewer'" + " or 'owner', and a group's role must be 'viewer'");
+                400,
+                "principal_type and role: a user's role must be 'viewer'"
+                        + " or 'owner', and a group's role must be 'viewer'");
     }
 
     private static Stream<Grant> without(PublishedApp app, String id) {

@@ -79,7 +79,10 @@ public final class MaatFace implements Handler {
         }
         if (isHasty()) {
             hasty.increment();
-            sayNow("maat request refused because the rate limit was exceeded from={} refused={}", from.getHostAddress(), hasty.sum());
+            sayNow(
+                    "maat request refused because the rate limit was exceeded from={} refused={}",
+                    from.getHostAddress(),
+                    hasty.sum());
             return Answer.text(429, "429: rate limit exceeded; the limit is " + PER_SECOND + " requests per second\n")
                     .with("Retry-After", "1");
         }

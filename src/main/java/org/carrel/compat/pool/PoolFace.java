@@ -117,7 +117,8 @@ public final class PoolFace implements Handler {
                             asked,
                             asked.text("purpose")
                                     .orElseThrow(() -> new Refused(
-                                            400, "purpose: is required; specify a pool by its purpose or by its name")));
+                                            400,
+                                            "purpose: is required; specify a pool by its purpose or by its name")));
                 case "GET_STATUS" -> status(asked);
                 case "DELETE" -> delete(asked);
                 default -> throw new Refused(400, "command: must be REQUEST_RSTUDIO, REQUEST, GET_STATUS or DELETE");

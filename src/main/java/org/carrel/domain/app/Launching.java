@@ -25,7 +25,9 @@ public record Launching(
             StartMode.ORDINARY, Optional.empty(), 1, Optional.empty(), Optional.empty(), 0, Optional.empty());
 
     public Launching {
-        require(seats >= 1 && seats <= SEATS_MOST, "the number of seats (users who share one session) must be between 1 and 1000, not " + seats);
+        require(
+                seats >= 1 && seats <= SEATS_MOST,
+                "the number of seats (users who share one session) must be between 1 and 1000, not " + seats);
         require(memoryLimit.orElse(0L) >= 0 && cpuLimit >= 0, "memory and CPU limits cannot be negative");
     }
 

@@ -36,7 +36,8 @@ final class Shortage {
     static Optional<String> forEver(NodeRules rules, Resources demand) {
         Capacity capacity = rules.capacity();
         if (capacity.sessions() == 0)
-            return Optional.of(rules.node() + " is configured to run no sessions; raise node.capacity.sessions in its settings");
+            return Optional.of(
+                    rules.node() + " is configured to run no sessions; raise node.capacity.sessions in its settings");
         if (demand.fitsIn(capacity.total())) return Optional.empty();
         return Optional.of("a session needs " + shown(demand) + ", but the total capacity of " + rules.node() + " is "
                 + shown(capacity.total()) + "; lower the app's resource requirements or raise node.capacity");

@@ -15,6 +15,8 @@ public record ReplicaLimits(Duration every, long bytesPerSecond, int freePercent
         require(
                 every.isPositive() && bytesPerSecond > 0,
                 "the replication interval and bandwidth must be greater than 0");
-        require(freePercent >= 0 && freePercent <= 100, "the minimum free disk space must be between 0 and 100 percent");
+        require(
+                freePercent >= 0 && freePercent <= 100,
+                "the minimum free disk space must be between 0 and 100 percent");
     }
 }

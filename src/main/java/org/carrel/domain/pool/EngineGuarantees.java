@@ -22,8 +22,13 @@ public record EngineGuarantees(Duration round, Duration lag) {
     public static final Duration MOST_LAG = Duration.ofHours(1);
 
     public EngineGuarantees {
-        require(lag.toSeconds() >= 1, "the time allowed for a cloud provider to list a new machine (lag) must be at least 1 s");
-        require(round.compareTo(lag.multipliedBy(2)) > 0, "the time for which a cloud provider remembers a launch request (round) must" + " be more than twice the time it needs to list a new machine (lag)");
+        require(
+                lag.toSeconds() >= 1,
+                "the time allowed for a cloud provider to list a new machine (lag) must be at least 1 s");
+        require(
+                round.compareTo(lag.multipliedBy(2)) > 0,
+                "the time for which a cloud provider remembers a launch request (round) must"
+                        + " be more than twice the time it needs to list a new machine (lag)");
     }
 
     /// The same, with another lag.

@@ -43,7 +43,9 @@ record ScalingTarget(int warm, String because, boolean isSteady) {
         boolean isSteady = !open.isEmpty() || rush.warm() > 0;
         return scalingTarget.warm > rules.max()
                 ? new ScalingTarget(
-                        rules.max(), scalingTarget.because + ", and the pool's maximum size is " + rules.max(), isSteady)
+                        rules.max(),
+                        scalingTarget.because + ", and the pool's maximum size is " + rules.max(),
+                        isSteady)
                 : new ScalingTarget(scalingTarget.warm, scalingTarget.because, isSteady);
     }
 

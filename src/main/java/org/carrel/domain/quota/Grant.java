@@ -28,7 +28,9 @@ public record Grant(String id, UserId user, Duration time, int sessions, Instant
         require(
                 !time.isNegative() && time.compareTo(TIME_MOST) <= 0,
                 "a quota increase can add at most 60 days of session time per week");
-        require(sessions >= 0 && sessions <= SESSIONS_MOST, "a quota increase can add at most " + SESSIONS_MOST + " sessions");
+        require(
+                sessions >= 0 && sessions <= SESSIONS_MOST,
+                "a quota increase can add at most " + SESSIONS_MOST + " sessions");
         require(time.isPositive() || sessions > 0, "a quota increase must add session time, sessions, or both");
     }
 

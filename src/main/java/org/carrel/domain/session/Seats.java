@@ -22,7 +22,9 @@ public final class Seats {
     /// @param seats  2 to 1000
     /// @param number 0 to 999, tells those apart that are alike
     public static SessionKey shared(AppId app, String loaded, int seats, int number) {
-        require(seats >= 2 && seats <= 1000, "a shared session must have 2 to 1000 seats (one for each user), not " + seats);
+        require(
+                seats >= 2 && seats <= 1000,
+                "a shared session must have 2 to 1000 seats (one for each user), not " + seats);
         return new SessionKey(Role.SHARED.of(app.value()), app, LoadedKeys.name(loaded, seats) + "." + number);
     }
 

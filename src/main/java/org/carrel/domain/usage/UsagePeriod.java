@@ -32,7 +32,9 @@ public record UsagePeriod(
     /// @param machine a rented one, not a session
     public record Subject(String name, boolean machine) {
         public Subject {
-            require(!name.isEmpty() && name.length() <= 64, "the name of a session or machine in the usage ledger must have 1 to 64 characters");
+            require(
+                    !name.isEmpty() && name.length() <= 64,
+                    "the name of a session or machine in the usage ledger must have 1 to 64 characters");
         }
     }
 

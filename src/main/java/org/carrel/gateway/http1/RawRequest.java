@@ -153,7 +153,8 @@ public final class RawRequest {
             List<String> wanted = fields.tokens(KnownField.UPGRADE);
             if (wanted.size() == 1 && isCarried(wanted.getFirst())) upgrade = wanted.getFirst();
         }
-        if (!upgrade.isEmpty() && (chunked || contentLength > 0)) throw bad("an HTTP upgrade request must not have a body");
+        if (!upgrade.isEmpty() && (chunked || contentLength > 0))
+            throw bad("an HTTP upgrade request must not have a body");
         if (upgrade.equals("websocket") && !isMethod("GET")) throw bad("a WebSocket handshake must use the GET method");
     }
 

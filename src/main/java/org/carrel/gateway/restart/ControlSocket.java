@@ -80,7 +80,8 @@ public final class ControlSocket implements AutoCloseable {
             }
         } catch (IOException broken) {
             log.error(
-                    "the control socket failed, so Carrel cannot be upgraded" + " without downtime until it is restarted path={}",
+                    "the control socket failed, so Carrel cannot be upgraded"
+                            + " without downtime until it is restarted path={}",
                     path,
                     broken);
         }
@@ -91,7 +92,9 @@ public final class ControlSocket implements AutoCloseable {
         try {
             int peer = asker.peerUid();
             if (peer != 0 && peer != uid) {
-                log.warn("refused a connection to the control socket because it came from another system user uid={}", peer);
+                log.warn(
+                        "refused a connection to the control socket because it came from another system user uid={}",
+                        peer);
                 return;
             }
             Packet packet = asker.receive(QUESTION_PATIENCE);

@@ -115,7 +115,8 @@ public final class ListenerCertificate implements AutoCloseable {
         } catch (UnusableException | RuntimeException unusable) {
             refused = unusable.getMessage();
             log.error(
-                    "could not reload the TLS certificate, so the current" + " certificate stays in use ends={} why=\"{}\"",
+                    "could not reload the TLS certificate, so the current"
+                            + " certificate stays in use ends={} why=\"{}\"",
                     inUse.pair.ends(),
                     refused);
         }

@@ -231,7 +231,8 @@ public final class DockerLauncher implements Launcher {
                 Version.parse(engine.get("/version").path("ApiVersion").asText("1"));
         if (version.compareTo(ALL_BELOW) >= 0) return;
         log.warn(
-                "Docker Engine is older than version 25, so file systems that are mounted" + " inside a read-only volume remain writable volume={} others={}",
+                "Docker Engine is older than version 25, so file systems that are mounted"
+                        + " inside a read-only volume remain writable volume={} others={}",
                 mount.source(),
                 below);
     }
@@ -356,8 +357,8 @@ public final class DockerLauncher implements Launcher {
 
     private static SessionId id(Handle handle) {
         if (!handle.launcher().equals(NAME) || handle.version() != VERSION)
-            throw new IllegalArgumentException(
-                    "expected a session that was started by the " + NAME + " launcher, but this session was started by the launcher " + handle.launcher());
+            throw new IllegalArgumentException("expected a session that was started by the " + NAME
+                    + " launcher, but this session was started by the launcher " + handle.launcher());
         return new SessionId(handle.fields().getOrDefault("session", ""));
     }
 
@@ -449,7 +450,8 @@ public final class DockerLauncher implements Launcher {
     @Override
     public void clean(SessionId id, Handle handle) throws IOException {
         if (!id(handle).equals(id))
-            throw new IOException("the stored container reference belongs to session " + id(handle) + ", not to session " + id);
+            throw new IOException(
+                    "the stored container reference belongs to session " + id(handle) + ", not to session " + id);
         log(id);
         remove(id);
         boxes.empty(id);

@@ -54,7 +54,8 @@ final class ImageUsers {
             return files;
         } catch (IOException e) {
             log.warn(
-                    "could not read the image's users and groups, so containers of this image" + " will show numeric uids instead of user names image={} because={}",
+                    "could not read the image's users and groups, so containers of this image"
+                            + " will show numeric uids instead of user names image={} because={}",
                     image,
                     e.toString());
             return Map.of();

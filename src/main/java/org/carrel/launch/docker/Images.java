@@ -34,7 +34,9 @@ final class Images {
     }
 
     private static String missing(String image) {
-        return "the image " + image + " is not on this node, and the app's settings do not allow pulling it; run `docker pull " + image + "`, or add `pull: missing` to the app's settings";
+        return "the image " + image
+                + " is not on this node, and the app's settings do not allow pulling it; run `docker pull " + image
+                + "`, or add `pull: missing` to the app's settings";
     }
 
     private Optional<JsonNode> find(String image) throws IOException {

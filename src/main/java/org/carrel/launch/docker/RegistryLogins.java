@@ -106,7 +106,8 @@ record RegistryLogins(Path file, String programs) {
         String auth = kept.path("auth").asText();
         if (!auth.isEmpty()) {
             String[] pair = new String(Base64.getDecoder().decode(auth), StandardCharsets.UTF_8).split(":", 2);
-            if (pair.length < 2) throw new IOException("the 'auth' value in the registry credentials is not in the form NAME:PASSWORD");
+            if (pair.length < 2)
+                throw new IOException("the 'auth' value in the registry credentials is not in the form NAME:PASSWORD");
             name = pair[0];
             password = pair[1];
         }

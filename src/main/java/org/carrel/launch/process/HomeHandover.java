@@ -53,7 +53,9 @@ public final class HomeHandover {
         require(Uids.isOurs(change.before()), "uid " + change.before() + " was not assigned by Carrel");
         for (long pid : Proc.pids())
             if (Proc.uid(pid).orElse(-1) == change.before())
-                throw new IOException("user " + change.user() + " still has processes running with uid " + change.before() + "; find the user's sessions with `carrel sessions --all`, and stop them with `carrel stop`");
+                throw new IOException(
+                        "user " + change.user() + " still has processes running with uid " + change.before()
+                                + "; find the user's sessions with `carrel sessions --all`, and stop them with `carrel stop`");
         // the copy of a home of another machine lies beside the homes
         for (Path files : List.of(change.home(), homes.resolve(".replica." + change.user())))
             if (Files.isDirectory(files, LinkOption.NOFOLLOW_LINKS)) give(files, change);

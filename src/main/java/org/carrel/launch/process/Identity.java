@@ -42,7 +42,8 @@ record Identity(SessionId id, long pid, long start, String boot, int uid) {
     static Identity of(Handle handle) {
         require(
                 handle.launcher().equals(LAUNCHER) && handle.version() == VERSION,
-                "expected a stored process reference from the " + LAUNCHER + " launcher, version " + VERSION + ", but got " + handle.launcher() + " " + handle.version());
+                "expected a stored process reference from the " + LAUNCHER + " launcher, version " + VERSION
+                        + ", but got " + handle.launcher() + " " + handle.version());
         Map<String, String> fields = handle.fields();
         return new Identity(
                 new SessionId(field(fields, "session")),

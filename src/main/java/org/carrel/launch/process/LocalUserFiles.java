@@ -60,7 +60,8 @@ final class LocalUserFiles implements UserFiles {
             timed(directories.homes(), START_TIMEOUT, this::open);
         } catch (IOException away) {
             log.warn(
-                    "home directories are unavailable at startup; Carrel will try" + " again when a home directory is needed because=\"{}\"",
+                    "home directories are unavailable at startup; Carrel will try"
+                            + " again when a home directory is needed because=\"{}\"",
                     away.toString());
         }
     }

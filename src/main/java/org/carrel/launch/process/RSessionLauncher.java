@@ -61,10 +61,11 @@ public final class RSessionLauncher implements Launcher {
     @Override
     public Handle launch(LaunchSpec spec) throws LaunchException {
         String name = spec.account()
-                .orElseThrow(
-                        () -> new LaunchException("the user needs a system account to start a session in the system's RStudio Server"));
+                .orElseThrow(() -> new LaunchException(
+                        "the user needs a system account to start a session in the system's RStudio Server"));
         Account account = SystemAccounts.named(name)
-                .orElseThrow(() -> new LaunchException("the system account " + name + " does not exist on this node; create the account, or correct the app's `accounts` setting"));
+                .orElseThrow(() -> new LaunchException("the system account " + name
+                        + " does not exist on this node; create the account, or correct the app's `accounts` setting"));
         if (!account.isPersons())
             throw new LaunchException("the account " + name + " (uid " + account.uid()
                     + ") is reserved for the operating system and cannot be used for sessions");
@@ -83,8 +84,8 @@ public final class RSessionLauncher implements Launcher {
             String id = handle.fields().get("session");
             String uid = handle.fields().get("uid");
             if (!handle.launcher().equals(NAME) || handle.version() != VERSION || id == null || uid == null)
-                throw new IllegalArgumentException(
-                        "expected a session that was started by the " + NAME + " launcher, but this session was started by the launcher " + handle.launcher());
+                throw new IllegalArgumentException("expected a session that was started by the " + NAME
+                        + " launcher, but this session was started by the launcher " + handle.launcher());
             return new Of(new SessionId(id), Integer.parseInt(uid));
         }
     }
@@ -251,7 +252,8 @@ public final class RSessionLauncher implements Launcher {
                 && isRoots(path)
                 && !directories.rservers().contains(path);
         return unknown
-                ? Optional.of("the socket in the app's rserver setting was added after Carrel started, and Carrel can" + " get access to that socket only at startup, as root; run carrel upgrade, or restart Carrel")
+                ? Optional.of("the socket in the app's rserver setting was added after Carrel started, and Carrel can"
+                        + " get access to that socket only at startup, as root; run carrel upgrade, or restart Carrel")
                 : Optional.empty();
     }
 

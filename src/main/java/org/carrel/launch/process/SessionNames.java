@@ -89,7 +89,8 @@ final class SessionNames {
                 session.directory().toString(),
                 etc.toString(),
                 machines.get()));
-        if (status != 0) log.warn("could not update the passwd and group files inside a session pid={} status={}", leader, status);
+        if (status != 0)
+            log.warn("could not update the passwd and group files inside a session pid={} status={}", leader, status);
     }
 
     private boolean isNamed(long leader) {
@@ -107,7 +108,8 @@ final class SessionNames {
             trial.addAll(List.of("mount", "--bind", file, file));
             possible = Optional.of(run(trial) == 0);
             if (!possible.get())
-                log.info("programs inside sessions will see numeric uids instead of user" + " names, because this machine does not allow bind mounts");
+                log.info("programs inside sessions will see numeric uids instead of user"
+                        + " names, because this machine does not allow bind mounts");
         }
         return possible.get();
     }

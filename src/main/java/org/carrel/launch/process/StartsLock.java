@@ -70,7 +70,8 @@ final class StartsLock implements AutoCloseable {
         try (FileLock lock = all()) {
             if (lock == null)
                 log.warn(
-                        "waited {} for another privileged starter to finish" + " starting sessions; scanning for running sessions anyway",
+                        "waited {} for another privileged starter to finish"
+                                + " starting sessions; scanning for running sessions anyway",
                         PATIENCE);
             return look.run();
         } finally {

@@ -93,7 +93,9 @@ public final class OwnershipKeeper implements AutoCloseable {
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
         } catch (IOException full) {
-            log.error("could not write the file that records which user this machine is assigned to cause=\"{}\"", full.toString());
+            log.error(
+                    "could not write the file that records which user this machine is assigned to cause=\"{}\"",
+                    full.toString());
         }
     }
 

@@ -108,7 +108,9 @@ final class Diagnosis {
     }
 
     private static String noDistribution(String requirement) {
-        return "the server could not find " + shown(requirement) + " for its Python version in any package index that it can reach;" + " specify a different version in the requirements file";
+        return "the server could not find " + shown(requirement)
+                + " for its Python version in any package index that it can reach;"
+                + " specify a different version in the requirements file";
     }
 
     /// Configure scripts look for much that they can do without: the last one counts, and a program only if it is

@@ -106,7 +106,8 @@ public final class LocalToolchain implements Toolchain {
         return "Using " + chosen.tool() + " " + chosen.version()
                 + (isNear
                         ? "."
-                        : ". This is the closest installed version to " + madeWith + ", the version that the app was developed with.");
+                        : ". This is the closest installed version to " + madeWith
+                                + ", the version that the app was developed with.");
     }
 
     /// Where there is none, what `command` names is there afterwards.

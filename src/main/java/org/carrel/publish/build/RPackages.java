@@ -230,13 +230,18 @@ final class RPackages {
                 : String.join(", ", repositories.addresses()).replaceAll("//[^/]*@", "//");
         return new PublishRefusal(
                 400,
-                "the R package " + shown + " is not installed on the server and is not available from " + where + ". On your computer, install the package from a repository that the server can reach, and" + " then publish again. Alternatively, ask an administrator to run: apt-get install " + RLibrary.debian(name));
+                "the R package " + shown + " is not installed on the server and is not available from " + where
+                        + ". On your computer, install the package from a repository that the server can reach, and"
+                        + " then publish again. Alternatively, ask an administrator to run: apt-get install "
+                        + RLibrary.debian(name));
     }
 
     private static PublishRefusal unreachable(RPackage wanted) {
         String kind = wanted.from() instanceof RPackage.Elsewhere(var it) && !it.isEmpty() ? it : "unknown";
         return new PublishRefusal(
                 400,
-                "the R package " + wanted + " was installed from a source that the server cannot download from (" + kind + "); on your computer, reinstall the package from a" + " repository or a public GitHub commit, and publish again");
+                "the R package " + wanted + " was installed from a source that the server cannot download from (" + kind
+                        + "); on your computer, reinstall the package from a"
+                        + " repository or a public GitHub commit, and publish again");
     }
 }

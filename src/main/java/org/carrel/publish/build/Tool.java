@@ -58,7 +58,10 @@ enum Tool {
         if (there.isEmpty())
             return title + " is not installed; ask an administrator to "
                     + (debian.isEmpty() ? "install it in " + place : "run: apt-get install " + debian);
-        return "the app requires " + title + " " + wanted + ", but this server only has " + there.stream().map(Dotted::text).distinct().collect(Collectors.joining(", ")) + "; change the app to use one of those versions, or ask an" + " administrator to install the required version in " + place;
+        return "the app requires " + title + " " + wanted + ", but this server only has "
+                + there.stream().map(Dotted::text).distinct().collect(Collectors.joining(", "))
+                + "; change the app to use one of those versions, or ask an"
+                + " administrator to install the required version in " + place;
     }
 
     @Override
