@@ -166,7 +166,7 @@ public final class ProgramJar {
             training.destroyForcibly();
             String log = Files.readString(said);
             // half a run makes half a cache: another one on this machine had its addresses
-            if (ended && Files.exists(file) && !log.contains("broke off")) return true;
+            if (ended && Files.exists(file) && !log.contains("could not complete")) return true;
             System.out.println("no cache for a quick start of the program: " + log);
             return false;
         } catch (InterruptedException e) {
