@@ -26,6 +26,7 @@ final class SettingsFacts {
     private static final Pattern WORD = Pattern.compile("[a-z][a-z0-9-]*");
 
     private final Path file;
+    private final Set<String> strictSections = new TreeSet<>();
     private final Facts facts = new Facts();
 
     private SettingsFacts(Path directory) {
@@ -48,7 +49,7 @@ final class SettingsFacts {
 
     /// @param section empty, or ending with a dot
     private void explore(String section, Set<String> words) throws IOException {
-        if (unknownKeys(section + NO_KEY).contains(NO_KEY)) {
+        if (reportsUnknownKeys(section)) {
             for (String word : words) if (addIfAccepted(section + word)) explore(section + word + ".", words);
         } else if (!section.matches(".*NAME[^.]*\\."))
             for (String name : VARIANTS.getOrDefault(section, List.of("NAME"))) explore(section + name + ".", words);
@@ -57,10 +58,16 @@ final class SettingsFacts {
     /// Silence about a key proves something only if a made-up key beside it is reported.
     private boolean addIfAccepted(String key) throws IOException {
         int start = key.lastIndexOf('.') + 1;
-        boolean accepted = !unknownKeys(key).contains(key.substring(start))
-                && unknownKeys(key.substring(0, start) + NO_KEY).contains(NO_KEY);
+        boolean accepted =
+                !unknownKeys(key).contains(key.substring(start)) && reportsUnknownKeys(key.substring(0, start));
         if (accepted) facts.add(key, "settings key");
         return accepted;
+    }
+
+    private boolean reportsUnknownKeys(String section) throws IOException {
+        if (!strictSections.contains(section) && unknownKeys(section + NO_KEY).contains(NO_KEY))
+            strictSections.add(section);
+        return strictSections.contains(section);
     }
 
     private List<String> unknownKeys(String key) throws IOException {

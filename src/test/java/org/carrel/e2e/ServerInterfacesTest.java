@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 
 /// Compares the interfaces that only a running server shows with those of every recorded release: metrics, and the
 /// paths of the APIs that imitate other systems. The other interfaces are in `compatibility/InterfacesTest`.
-@Needs(Thing.PERL)
+/// Only root can start a cluster node.
+@Needs({Thing.ROOT, Thing.PERL})
 class ServerInterfacesTest {
     private static final String METRICS = "metrics.txt";
     private static final String PATHS = "compatibility-apis.txt";

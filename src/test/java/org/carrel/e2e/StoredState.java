@@ -22,6 +22,7 @@ final class StoredState {
     static final String BACKUP = "backup.age";
     static final String CHECKS = "state-checks.json";
     static final String HOME_FILE_TEXT = "written by the release";
+    static final String CLUSTER_SETTINGS = "cluster: {key: key, address: 127.0.0.1, mdns: 'off'}\n";
     static final ObjectMapper JSON = new ObjectMapper();
 
     /// A request that shows whether something is still stored, with the response that the release itself gave.

@@ -38,7 +38,6 @@ class StoredStateRecorder {
             run-directory: r
             sign-in: {file: users}
             node: {name: n1}
-            cluster: {key: key, address: 127.0.0.1, mdns: 'off'}
             apps:
               writer: %s  reader: %s""".formatted(app("echo " + StoredState.HOME_FILE_TEXT + " > ~/notes.txt"), app("cat ~/notes.txt"));
 
@@ -79,6 +78,7 @@ class StoredStateRecorder {
         if (has("/notices")) storeNotice();
         if (has("/courses")) storeCourse();
         if (has("/published")) storePublishedApp();
+        becomeClusterNode();
         assertAll(checks.stream().map(check -> () -> check.verify(http)));
     }
 
@@ -123,7 +123,6 @@ class StoredStateRecorder {
                 "FAKETIME_DONT_FAKE_MONOTONIC", "1",
                 "FAKETIME_FORCE_MONOTONIC_FIX", "0",
                 "TZ", "UTC"));
-        command("init", "--key", DIRECTORY.resolve("key").toString());
         carrel.startAgain();
         admin = bearer(carrel.token("admin"));
         paths = send("GET", "/openapi.json", Map.of(), "").path("paths");
@@ -213,6 +212,15 @@ class StoredStateRecorder {
         command("publish", source.toString());
         carrel.environment.keySet().removeAll(List.of("CARREL_URL", "CARREL_TOKEN"));
         expect("a published app", "/published/tides", admin, 200, "'live':1");
+    }
+
+    /// This comes last, so that the cookies and links above are signed with the node's own key. They then stay valid
+    /// when an ordinary user, who can't start a cluster node, runs the test without the cluster key.
+    private void becomeClusterNode() throws Exception {
+        carrel.stop();
+        command("init", "--key", DIRECTORY.resolve("key").toString());
+        Files.writeString(DIRECTORY.resolve("carrel.yaml"), SETTINGS + StoredState.CLUSTER_SETTINGS);
+        carrel.startAgain();
     }
 
     private boolean has(String path) {

@@ -2,6 +2,7 @@ package org.carrel.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.carrel.compatibility.Release;
@@ -76,6 +77,10 @@ class StoredStateTest {
 
     private static void startAndVerify(RunningCarrel carrel, Release release) throws Exception {
         RecordingDirectory.redirectLinks(carrel.state());
+        if (!System.getProperty("user.name").equals("root")) { // Only root can start a cluster node.
+            Path settings = carrel.state().resolve("carrel.yaml");
+            Files.writeString(settings, Files.readString(settings).replace(StoredState.CLUSTER_SETTINGS, ""));
+        }
         carrel.startAgain();
         try (SimpleHttp http = new SimpleHttp(carrel.portal())) {
             for (Check check :
