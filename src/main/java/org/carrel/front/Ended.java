@@ -20,7 +20,7 @@ public enum Ended {
     UNPROVED("the client failed to authenticate or is not authorized"),
     CROWDED("too many connections"),
     /// its address has `per-client` already
-    PER_CLIENT("the client's address has reached the per-client connection limit"),
+    PER_CLIENT("the client's address has reached the `per-client` connection limit"),
     /// a token that was revoked, a user who was removed, or named no more
     REVOKED("the client's token or permission is no longer valid"),
     /// nothing was free in time

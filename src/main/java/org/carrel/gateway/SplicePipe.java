@@ -75,7 +75,7 @@ final class SplicePipe implements AutoCloseable {
             rest = to.alloc().directBuffer(bytes);
             ByteBuffer room = rest.internalNioBuffer(0, bytes);
             if (through.out.read(room, room.position(), room.limit()) != bytes)
-                throw new IOException("read fewer bytes from the pipe than were written to it");
+                throw new IOException("internal error: the relay pipe returned fewer bytes than were written to it");
         } catch (IOException | OutOfMemoryError lost) {
             log.error("lost data while relaying between two sockets", lost);
             if (rest != null) rest.release();

@@ -224,7 +224,7 @@ public interface KindDriver {
             public Greeting {
                 require(
                         bytes >= begins.length() && bytes <= MOST,
-                        "the greeting that a readiness probe expects can have at most " + MOST + " bytes");
+                        "the expected response of a readiness probe must be at most " + MOST + " bytes long");
             }
         }
     }

@@ -63,7 +63,7 @@ public final class RStudioDriver implements KindDriver {
 
     private static final Duration COOKIE_LIFE = Duration.ofMinutes(60);
     private static final Duration COOKIE_FRESH = Duration.ofMinutes(30);
-    private static final String NEXT = "; run systemctl start rstudio-server, or correct the app's rserver setting";
+    private static final String NEXT = "; run `systemctl start rstudio-server`, or correct the app's `rserver` setting";
     /// accounts, in a trial
     private static final int TRIED_MOST = 20;
 

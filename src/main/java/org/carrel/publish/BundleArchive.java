@@ -114,7 +114,7 @@ final class BundleArchive {
                 .filter(part -> !part.isEmpty() && !part.equals("."))
                 .toList();
         if (name.startsWith("/") || parts.contains("..") || parts.isEmpty() && !entry.isDirectory())
-            throw refusal(name, "is outside the app's directory; move it into that directory");
+            throw refusal(name, "is outside the app's directory; move the file into that directory");
         if (name.length() > NAME_MOST || parts.size() > DEPTH_MOST || name.indexOf('\0') >= 0)
             throw refusal(name, "has a path that is too long or invalid");
         count(parts);

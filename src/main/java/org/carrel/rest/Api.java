@@ -261,7 +261,7 @@ public final class Api implements Handler {
                 .orElseThrow(() -> new Refusal(Problems.of(
                                 request.head(),
                                 401,
-                                "authentication required; sign in, or send a token in the header Authorization: Bearer …")
+                                "authentication required; sign in, or send a token in the header `Authorization: Bearer …`")
                         .with("WWW-Authenticate", "Bearer realm=\"carrel\"")));
         if (!who.may(scope) && !who.isAdmin())
             throw new Refusal(Problems.of(

@@ -91,7 +91,7 @@ final class SessionResources {
                         .parameter(
                                 "state",
                                 Type.TEXT,
-                                "return only sessions in this state: reserved, starting, ready, draining or ended")
+                                "return only sessions in this state: `reserved`, `starting`, `ready`, `draining` or `ended`")
                         .parameter(
                                 "all",
                                 Type.YES_OR_NO,
@@ -274,7 +274,7 @@ final class SessionResources {
     static SessionKey key(
             @Nullable String wantedApp, @Nullable String wantedName, ApiCall apiCall, AppCatalog appCatalog) {
         String app = Optional.ofNullable(wantedApp)
-                .orElseThrow(() -> apiCall.refuse(400, "app: is required, for example {\"app\":\"faithful\"}"));
+                .orElseThrow(() -> apiCall.refuse(400, "app: an app ID is required, for example {\"app\":\"faithful\"}"));
         String name = Optional.ofNullable(wantedName).orElse(SessionKey.DEFAULT_NAME);
         if (appCatalog.machine(app, apiCall.asker()).isPresent())
             throw new Refusal(Problems.named(

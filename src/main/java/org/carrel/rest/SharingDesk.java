@@ -72,7 +72,7 @@ public final class SharingDesk {
     /// @throws IllegalArgumentException with a sentence
     public static ShareRole role(@Nullable String word, ShareRole otherwise) {
         if (word == null) return otherwise;
-        return ShareRole.of(word).orElseThrow(() -> new IllegalArgumentException("role: must be view or work"));
+        return ShareRole.of(word).orElseThrow(() -> new IllegalArgumentException("role: must be `view` or `work`"));
     }
 
     public SharingAnswer change(Session session, UserId by, SharingChange change, RequestHead head)

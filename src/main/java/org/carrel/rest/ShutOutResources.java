@@ -47,7 +47,7 @@ final class ShutOutResources {
                                 "Allow a revoked node, identified by ID or name, to connect to the cluster again")
                         .to(Access.ADMIN)
                         .answers(200, new Shape.Record(ShutOutInfo.class), "the node that is no longer revoked")
-                        .fails(404, "the node is not revoked")
+                        .fails(404, "no revoked node has this name or ID")
                         .fails(409, "this node cannot undo revocations, or several revoked nodes have the given name")
                         .by(this::letIn));
     }

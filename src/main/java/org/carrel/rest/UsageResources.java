@@ -34,7 +34,7 @@ final class UsageResources {
 
     List<Route> routes() {
         return List.of(Route.get(ApiWords.USAGE, "usage", "Get a usage report with hours, CPU, memory and cost")
-                .parameter("by", Type.TEXT, "how to group the report: user (the default), group, app, place or all")
+                .parameter("by", Type.TEXT, "how to group the report: `user` (the default), `group`, `app`, `place` or `all`")
                 .parameter(
                         "from",
                         Type.TEXT,
@@ -43,7 +43,7 @@ final class UsageResources {
                 .parameter(
                         "step",
                         Type.TEXT,
-                        "split the report into one row per period: none (the default), hour, day, week or month")
+                        "split the report into one row per interval: `none`" + " (the default), `hour`, `day`, `week` or `month`")
                 .parameter(
                         "user",
                         Type.TEXT,
@@ -64,7 +64,7 @@ final class UsageResources {
         LocalDate today = LocalDate.ofInstant(desk.time().instant(), desk.zone());
         LocalDate last = apiCall.day("to").orElse(today);
         LocalDate first = apiCall.day("from").orElse(last.withDayOfMonth(1));
-        if (last.isBefore(first)) throw apiCall.refuse(400, "to: must not be earlier than the from date, " + first);
+        if (last.isBefore(first)) throw apiCall.refuse(400, "to: must not be earlier than the `from` date, " + first);
         List<Instant> edges = step.edges(first, last, desk.zone());
         if (edges.size() > UsageQuery.EDGES_MOST)
             throw apiCall.refuse(

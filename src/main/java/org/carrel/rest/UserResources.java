@@ -146,7 +146,7 @@ final class UserResources {
                         .answers(
                                 204,
                                 new Shape.Nothing(),
-                                "all existing invitation links of the group are no longer valid")
+                                "the group's existing invitation links were revoked")
                         .by(this::endInvitations));
     }
 
@@ -286,7 +286,7 @@ final class UserResources {
     static UserId user(ApiCall apiCall, String name) {
         if (!UserId.isWellFormed(name))
             throw apiCall.refuse(
-                    400, "user: must be 1 to 64 characters (a-z 0-9 _ . @ -) and start with a letter or _");
+                    400, "user: must be 1 to 64 characters (a-z 0-9 _ . @ -) and start with a letter or `_`");
         return new UserId(name);
     }
 
@@ -294,7 +294,7 @@ final class UserResources {
         if (names.size() > RegisteredUser.GROUPS_MOST
                 || !names.stream().allMatch(it -> it != null && it.matches("[a-zA-Z0-9_][a-zA-Z0-9_.@-]{0,63}")))
             throw apiCall.refuse(
-                    400, "groups: must be at most 64 group names, each containing only letters, digits and _ . @ -");
+                    400, "groups: must be at most 64 group names, each containing" + " only letters, digits and the characters `_ . @ -`");
         return Set.copyOf(names);
     }
 

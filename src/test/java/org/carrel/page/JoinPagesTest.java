@@ -196,7 +196,7 @@ class JoinPagesTest {
     void what_cant_be_is_said() {
         assertThat(text(ada.send(asked("share", "{\"minutes\":2000}")))).contains("minutes: must be from 1 to 1440");
         assertThat(ada.send(asked("answer", "{}")).status()).isEqualTo(400);
-        assertThat(text(ada.send(asked("share", "{\"role\":\"king\"}")))).contains("must be view or work");
+        assertThat(text(ada.send(asked("share", "{\"role\":\"king\"}")))).contains("must be `view` or `work`");
         assertThat(ben.visit("/join?code=" + session.id() + "-" + "0".repeat(32))
                         .status())
                 .isEqualTo(410);

@@ -63,7 +63,7 @@ class ConnectFaceTest {
         assertRefused(asked.by(ADA, Proof.COOKIE), 401, "an API key is required");
         assertRefused(asked.with("Authorization", "Key old"), 401, "unknown, revoked or expired");
         assertRefused(
-                asked.by(user("ada", "publishers", Scope.USE), Proof.TOKEN), 403, "does not have the publish scope");
+                asked.by(user("ada", "publishers", Scope.USE), Proof.TOKEN), 403, "does not have the `publish` scope");
         assertRefused(
                 asked.by(user("ada", "left", Scope.PUBLISH), Proof.TOKEN), 403, "does not have permission to publish");
         assertThat(json(answer(request("GET /server_settings", "")))

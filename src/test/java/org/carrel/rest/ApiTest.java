@@ -523,8 +523,8 @@ class ApiTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "{} | app: is required",
-                "{\"app\":null} | app: is required",
+                "{} | app: an app ID is required",
+                "{\"app\":null} | app: an app ID is required",
                 "{\"app\":\"faithful\",\"name\":\"a b\"} | name: ",
                 "{\"app\":\"faithful\",\"nme\":\"x\"} | unknown field \"nme\"; valid fields: app, choices, elsewhere, name, node, queue, ticket",
                 "{\"app\":7} | field \"app\" has the wrong type; expected a string",

@@ -50,7 +50,7 @@ record ClientProofs(Publishing publishing, SignedTokens tokens, InstantSource wa
         Principal who = signed.isPresent() ? signer(request.head(), signed.get()) : keyHolder(request);
         publishing.requirePublisher(who);
         if (!who.may(Scope.PUBLISH))
-            throw new PublishRefusal(403, "this token does not have the publish scope; " + NEW_KEY);
+            throw new PublishRefusal(403, "this token does not have the `publish` scope; " + NEW_KEY);
         return who;
     }
 

@@ -102,7 +102,7 @@ record OwnApi(Handler handler) {
             throws IOException, InterruptedException, Refused {
         Answer answer = handler.answer(new OwnRequest(by, method, path, parameters, body));
         if (!(answer instanceof Answer.Whole whole))
-            throw new IOException("expected a complete response, not a stream, from " + path);
+            throw new IOException("internal error: expected a complete response but received a stream from " + path);
         if (whole.status() / 100 != 2) throw new Refused(whole);
         return whole;
     }

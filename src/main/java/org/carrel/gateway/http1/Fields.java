@@ -242,7 +242,7 @@ public final class Fields {
                 || !valueIs(at, "chunked")
                 || bytes[valueEnds[at]] != '\r'
                 || valueStarts[at] - nameEnds[at] > 2)
-            throw bad("unsupported Transfer-Encoding (only chunked is supported)");
+            throw bad("unsupported Transfer-Encoding (only `chunked` is supported)");
         return true;
     }
 
@@ -253,7 +253,7 @@ public final class Fields {
         boolean chunked = false;
         for (String coding : tokens(KnownField.TRANSFER_ENCODING)) {
             if (coding.equals("chunked")) chunked = true;
-            else if (!coding.equals("identity")) throw bad("unsupported Transfer-Encoding (only chunked is supported)");
+            else if (!coding.equals("identity")) throw bad("unsupported Transfer-Encoding (only `chunked` is supported)");
         }
         return chunked;
     }

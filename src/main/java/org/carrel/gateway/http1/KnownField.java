@@ -109,7 +109,7 @@ public enum KnownField {
 
     static {
         if (values().length > Long.SIZE)
-            throw new IllegalStateException("there are more known header fields than bits in the field mask");
+            throw new IllegalStateException("internal error: the header bit mask is too small for all known header names");
         for (KnownField knownField : values()) for (String name : knownField.names) put(name, knownField);
         for (String name : ALLOWED) put(name, OTHER);
     }

@@ -33,7 +33,7 @@ public final class PathRules {
         int after = dot + 1;
         if (after < to && bytes[after] == '.') after++;
         if (after == to || bytes[after] == '/' || bytes[after] == ';')
-            throw bad("the URL path contains a dot segment (. or ..)");
+            throw bad("the URL path contains a dot segment (`.` or `..`)");
     }
 
     private static void checkDecoded(byte[] bytes, int from, int to) throws BadMessageException {
@@ -50,7 +50,7 @@ public final class PathRules {
             int after = i + 1;
             if (after < length && path[after] == '.') after++;
             if (after == length || isSeparator(path[after]) || path[after] == ';')
-                throw bad("the URL path contains a percent-encoded dot segment (. or ..)");
+                throw bad("the URL path contains a percent-encoded dot segment (`.` or `..`)");
         }
     }
 

@@ -130,7 +130,7 @@ public final class RequestFields {
                 fault = "connection-specific headers are not allowed in HTTP/2";
             case "te" -> {
                 if (!value.contentEqualsIgnoreCase("trailers"))
-                    fault = "the only TE header value allowed in HTTP/2 is trailers";
+                    fault = "in HTTP/2, the `TE` header can only have the value `trailers`";
             }
             case "content-length" -> {
                 lengthCame = true;
@@ -156,7 +156,7 @@ public final class RequestFields {
         if (method == null || scheme == null || path == null) return Optional.of("a required pseudo-header is missing");
         if (path.byteAt(0) != '/' && !path.contentEquals("*")) return Optional.of("malformed :path pseudo-header");
         if (authority != null && host != null && !authority.contentEqualsIgnoreCase(host))
-            return Optional.of("the Host header does not match the :authority pseudo-header");
+            return Optional.of("the Host header does not match the `:authority` pseudo-header");
         return Optional.empty();
     }
 

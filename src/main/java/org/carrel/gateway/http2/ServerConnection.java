@@ -162,7 +162,7 @@ public final class ServerConnection {
 
     private void trailers(ServerStream stream, boolean last) {
         Optional<String> fault =
-                last ? fields.faultAsTrailers() : Optional.of("the trailers do not end the HTTP/2 stream");
+                last ? fields.faultAsTrailers() : Optional.of("an HTTP/2 frame with trailers must have the END_STREAM flag");
         if (fault.isPresent() && !stream.isRequestEnded()) table.malformed(stream, fault.get());
         else stream.received(Unpooled.EMPTY_BUFFER, 0, true);
     }

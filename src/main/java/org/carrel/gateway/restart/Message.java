@@ -79,7 +79,7 @@ public sealed interface Message {
     /// @param busy connections that stay with the predecessor until they end
     record Yours(int busy) implements Message {
         public Yours {
-            require(busy >= 0, "the number of connections must not be negative");
+            require(busy >= 0, "the number of busy connections in a hot restart message must not be negative");
         }
     }
 

@@ -240,7 +240,7 @@ final class Starter implements AutoCloseable {
             }
             case Ask.HungFiles() -> new Told.HungFiles(hands.userFiles().hungFiles());
             case Ask.Engine() ->
-                throw new IllegalStateException("container engine requests must be handled before this point");
+                throw new IllegalStateException("internal error: a container engine request reached the" + " privileged starter's general request handler");
         };
     }
 

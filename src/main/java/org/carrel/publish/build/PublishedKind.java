@@ -98,9 +98,9 @@ enum PublishedKind {
                 .orElseThrow(() -> new PublishRefusal(
                         400,
                         (word.isEmpty()
-                                        ? "manifest.json does not specify an appmode"
-                                        : "the appmode " + shown + " is not supported")
-                                + "; the supported appmodes are: "
+                                        ? "manifest.json does not specify the `appmode` field"
+                                        : "the `appmode` value " + shown + " is not supported")
+                                + "; the supported values are: "
                                 + Stream.of(values()).map(PublishedKind::word).collect(Collectors.joining(", "))));
     }
 

@@ -105,7 +105,7 @@ record ReleaseMaking(ClientManifest manifest, Map<Tool, InstalledTool> tools, Ma
                 .map(bytes -> BundleFiles.text(bytes).strip())
                 .filter(rendered::has)
                 .orElseThrow(() ->
-                        new PublishRefusal(400, "rendering did not produce a start page; a site needs an index page"));
+                        new PublishRefusal(400, "rendering did not produce an index page, which every site needs"));
     }
 
     private BundleFiles filesOf(Digest archive) throws IOException {

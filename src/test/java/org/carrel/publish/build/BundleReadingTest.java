@@ -69,7 +69,7 @@ class BundleReadingTest {
     void what_makes_no_sense_is_refused() throws Exception {
         assertThatThrownBy(() -> lock("[")).hasMessageContaining("not a valid JSON");
         assertThatThrownBy(() -> lock("{'metadata': {'appmode': 'nodejs'}}"))
-                .hasMessageContaining("the supported appmodes are: shiny, api");
+                .hasMessageContaining("the supported values are: shiny, api");
         assertThatThrownBy(() -> lock(SHINY + ", 'packages': {'../a': {'description': {'Version': '1'}}}}"))
                 .hasMessageContaining("invalid name");
         Files.writeString(top.resolve("beside.html"), "");
