@@ -202,7 +202,7 @@ final class SessionMonitor implements AutoCloseable {
 
     private Seen see(Asked one) throws IOException {
         Optional<Launcher> launcher = agentParts.launcher(one.workload().handle());
-        if (launcher.isEmpty()) throw new IOException("the session has no launcher");
+        if (launcher.isEmpty()) throw new IOException("this node has no launcher that can monitor the session");
         Usage usage = launcher.get().usage(one.workload().handle());
         Optional<Activity> activity = launcher.get().activity(one.workload().handle());
         boolean working = isWorking(one) || activity.filter(Activity::working).isPresent();

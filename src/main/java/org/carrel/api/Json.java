@@ -71,7 +71,7 @@ public final class Json {
             throw new BadJson("the request body is larger than " + MAX_REQUEST_BYTES + " bytes");
         try {
             T value = STRICT.readValue(body, type);
-            if (value == null) throw new BadJson("the request body must be a JSON object, not null");
+            if (value == null) throw new BadJson("the request body must be a JSON object, not `null`");
             return value;
         } catch (UnrecognizedPropertyException unknown) {
             throw new BadJson("unknown field \"" + shown(unknown.getPropertyName()) + "\"; valid fields: "
@@ -99,7 +99,7 @@ public final class Json {
     public static <T> List<T> readItems(byte[] body, Class<T> type) throws IOException {
         Type items = LENIENT.getTypeFactory().constructParametricType(Items.class, type);
         Items<T> value = LENIENT.readValue(body, LENIENT.constructType(items));
-        if (value == null) throw new IOException("expected a list of " + type.getSimpleName() + ", got null");
+        if (value == null) throw new IOException("expected a JSON list of " + type.getSimpleName() + " values, but received `null`");
         return value.items();
     }
 

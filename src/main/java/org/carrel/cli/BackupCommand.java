@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
             "Back up the whole cluster to one encrypted file.",
             "The backup contains the settings, keys, users, tokens, apps, usage ledger and home"
                     + " directories of all nodes. The cluster can stay in use during the backup.",
-            "Restore a backup with `carrel restore`, or decrypt the file with age (age-encryption.org).",
+            "Restore a backup with `carrel restore`, or decrypt the" + " file with the `age` tool (age-encryption.org).",
             "Run this command on a node, as root or as the user that Carrel runs as. If the"
                     + " command writes the file but exits with code 5, the backup is usable but"
                     + " incomplete. The missing nodes or parts are listed on standard error."
@@ -55,7 +55,7 @@ final class BackupCommand implements Callable<Integer> {
     @Option(
             names = "--recipient",
             paramLabel = "KEY",
-            description = "Encrypt the backup with this public key (from age-keygen) instead of a passphrase.")
+            description = "Encrypt the backup with this public key (from `age-keygen`) instead of a passphrase.")
     Optional<String> recipient = Optional.empty();
 
     @Option(

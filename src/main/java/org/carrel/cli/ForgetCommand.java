@@ -91,7 +91,7 @@ final class ForgetCommand implements Callable<Integer> {
         String question = what.revoke
                 ? "Revoke node " + name + "? All other nodes will refuse its connections, and"
                         + " users will lose their sessions on it. [y/N] "
-                : "Remove node " + name + "? Users will lose access to any sessions still running on it. [y/N] ";
+                : "Remove node " + name + "? Users will lose access to any sessions still running on that node. [y/N] ";
         if (environment.terminal() && !yes && !isYes(question))
             throw new Failure(Exit.FAILED, "Canceled. The node was not removed.");
         NodeInfo node = client.post(
@@ -122,8 +122,7 @@ final class ForgetCommand implements Callable<Integer> {
         else
             environment
                     .out()
-                    .println("Node " + Formatting.clean(node.name())
-                            + " is no longer revoked. Restart Carrel on that node to rejoin the cluster.");
+                    .println("Node " + Formatting.clean(node.name()) + " is no longer revoked. Restart Carrel on that node so that it rejoins the cluster.");
     }
 
     private void list(List<ShutOutInfo> out) {

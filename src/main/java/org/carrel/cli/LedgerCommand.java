@@ -48,7 +48,7 @@ final class LedgerCommand implements Callable<Integer> {
     @Option(
             names = "--by",
             paramLabel = "WHAT",
-            description = "Group the report by user, group, app, place or all (default: user).")
+            description = "Group the report by `user`, `group`, `app`, `place` or `all` (default: `user`).")
     Optional<String> by = Optional.empty();
 
     @Option(
@@ -63,7 +63,7 @@ final class LedgerCommand implements Callable<Integer> {
     @Option(
             names = "--step",
             paramLabel = "STEP",
-            description = "Print a separate row for each hour, day, week or month.")
+            description = "Print a separate row for each `hour`, `day`, `week` or `month`.")
     Optional<String> step = Optional.empty();
 
     @Option(names = "--user", paramLabel = "NAME", description = "Report only this user's usage.")

@@ -53,14 +53,13 @@ final class PublishCommand implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "DIRECTORY",
-            description = "Directory that contains the app. Use . for the current directory.")
+            description = "Directory that contains the app. Use `.` for the current directory.")
     Path directory = Path.of("");
 
     @Option(
             names = "--name",
             paramLabel = "NAME",
-            description = "Name of the app (default: the directory name). If you already"
-                    + " have an app with this name, it gets a new version.")
+            description = "Name of the app (default: the directory name). If you already have an" + " app with this name, a new version of that app is published.")
     Optional<String> name = Optional.empty();
 
     @Option(
@@ -221,8 +220,7 @@ final class PublishCommand implements Callable<Integer> {
         else if (PublishedCommand.isOwnersOnly(now.permissions()))
             say(
                     environment.err(),
-                    "Only the app's owners can open it. To give another user access, run: carrel published allow "
-                            + now.app() + " USER");
+                    "Only the app's owners can open the app. To give" + " another user access, run: carrel published allow " + now.app() + " USER");
         if (server.json)
             environment
                     .out()

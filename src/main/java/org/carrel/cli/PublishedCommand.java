@@ -230,7 +230,7 @@ final class PublishedCommand implements Callable<Integer> {
             name = "back",
             description = {
                 "Roll back to the previous live version.",
-                "The rollback takes effect immediately. Run the command again to undo it."
+                "The rollback takes effect immediately. To undo the rollback, run the command again."
             },
             footer = {"", "Example:", "  carrel published back tides"})
     static final class Back extends Switch {

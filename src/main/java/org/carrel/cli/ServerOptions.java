@@ -31,7 +31,7 @@ final class ServerOptions {
             names = "--url",
             paramLabel = "URL",
             description =
-                    "URL of Carrel, or unix:/path/to/socket (default: CARREL_URL if set, otherwise " + USUAL + ").")
+                    "URL of Carrel, or `unix:/path/to/socket` (default: CARREL_URL if set, otherwise " + USUAL + ").")
     Optional<String> url = Optional.empty();
 
     @Option(names = "--json", description = "Print the output as JSON.")

@@ -63,7 +63,7 @@ final class StartCommand implements Callable<Integer> {
     @Option(
             names = "--choose",
             paramLabel = "CHOICE=OPTION",
-            description = "Select an option that the app offers, such as size=large. Repeat for each choice.")
+            description = "Select an option that the app offers, such as `size=large`. Repeat for each choice.")
     Map<String, String> choices = new LinkedHashMap<>();
 
     @Option(

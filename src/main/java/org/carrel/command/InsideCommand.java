@@ -94,7 +94,7 @@ public final class InsideCommand implements Callable<Integer> {
         SlotToken machine = SlotToken.parse(token)
                 .orElseThrow(() -> new ParameterException(
                         spec.commandLine(),
-                        "--token must be the value that the pool substitutes for {token}, not \"" + token + "\""));
+                        "--token must be the value that the pool substitutes for `{token}`, not \"" + token + "\""));
         InstantSource time = InstantSource.system();
         OwnershipKeeper.Site site = new OwnershipKeeper.Site(
                 machine,

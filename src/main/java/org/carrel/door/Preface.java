@@ -97,7 +97,7 @@ public record Preface(
             Long waited) {
         Preface preface() {
             if (session == null || user == null || kind == null)
-                throw new IllegalArgumentException("a stream header must contain the session, the user and the kind");
+                throw new IllegalArgumentException("the stream header is missing a required field (session, user or kind)");
             return new Preface(
                     new SessionId(session),
                     Owner.parse(user),

@@ -143,7 +143,7 @@ class RealFailuresTest {
             assertThat(bench.begin(agent, "ada", "desk"))
                     .isEqualTo(new Begun.Impossible("wrong directory: " + empty
                             + " contains neither app.R, nor ui.R and server.R, nor an R Markdown document"
-                            + " with runtime: shiny in its header"));
+                            + " with `runtime: shiny` in its header"));
             bench.noObstacle("lost");
             assertThat(bench.failure(agent, "ada", "lost").cause()).contains(root.resolve("lost") + "");
         }

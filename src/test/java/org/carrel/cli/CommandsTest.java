@@ -345,7 +345,7 @@ class CommandsTest {
         assertThat(run("pool", "resize", "rstudio", "--max", "6")).isZero();
         assertThat(output()).contains("rstudio now keeps 3 free machines ready and has a maximum of 6 machines.");
         assertThat(run("pool", "resize", "rstudio", "--min-free", "9")).isEqualTo(2);
-        assertThat(errors()).contains("min-free must be between 0 and 6, not 9");
+        assertThat(errors()).contains("`min-free` must be between 0 and 6, not 9");
         assertThat(run("pool", "resize", "rstudio")).isEqualTo(2);
         assertThat(run("pool", "drain", "rstudio")).isZero();
         assertThat(output()).contains("Pool rstudio is draining and no longer assigns machines");

@@ -75,12 +75,12 @@ public record App(
                 "the category of app " + id + " must have 1 to " + CATEGORY_MOST + " characters");
         require(
                 startTimeout.compareTo(Duration.ofSeconds(1)) >= 0 && startTimeout.compareTo(Duration.ofHours(1)) <= 0,
-                "the setting start-timeout of app " + id + " must be between 1 s and 1 h, not " + startTimeout);
+                "the setting `start-timeout` of app " + id + " must be between 1 s and 1 h, not " + startTimeout);
         require(
                 resumeWindow.isEmpty()
                         || resumeWindow.get().compareTo(LEAST_RESUME_WINDOW) >= 0
                                 && resumeWindow.get().compareTo(MOST_RESUME_WINDOW) <= 0,
-                "the setting resume-window of app " + id + " must be none or between 5 s and 1 h, not " + resumeWindow);
+                "the setting `resume-window` of app " + id + " must be `none` or between 5 s and 1 h, not " + resumeWindow);
         command = List.copyOf(command);
         environment = Map.copyOf(environment);
     }

@@ -14,7 +14,7 @@ import org.carrel.domain.user.Owner;
 /// @param accounts who has which account of the machine, at least one; who has none may not use the app
 public record Attachment(Endpoint server, String key, AccountRule accounts) {
     public Attachment {
-        require(key.startsWith("/"), "the key file must be an absolute path, not " + key);
+        require(key.startsWith("/"), "the path of the key file must be absolute, not " + key);
         require(!accounts.isEmpty(), "at least one user must be mapped to a system account");
     }
 

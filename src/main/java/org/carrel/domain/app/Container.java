@@ -102,7 +102,7 @@ public record Container(
                         !List.of(path.split("/")).contains(".."),
                         "must be a path that does not contain \"..\", not " + path);
             }
-            require(!target.equals("/"), "a volume cannot be mounted at /, the root of the container");
+            require(!target.equals("/"), "a volume cannot be mounted at `/`, the root of the container");
         }
 
         /// `/srv/data`, `/srv/data:/data`, `/srv/data:/data:ro`

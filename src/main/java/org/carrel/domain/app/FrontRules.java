@@ -57,15 +57,15 @@ public record FrontRules(
 
     public FrontRules {
         require(port >= 1 && port <= 65_535, "the port must be between 1 and 65535, not " + port);
-        require(connections >= 1 && connections <= MOST, "the setting connections must be between 1 and " + MOST);
-        require(perClient >= 1 && perClient <= MOST, "the setting per-client must be between 1 and " + MOST);
-        require(waiting >= 0 && waiting <= MOST, "the setting waiting must be between 0 and " + MOST);
+        require(connections >= 1 && connections <= MOST, "`connections` must be between 1 and " + MOST);
+        require(perClient >= 1 && perClient <= MOST, "`per-client` must be between 1 and " + MOST);
+        require(waiting >= 0 && waiting <= MOST, "`waiting` must be between 0 and " + MOST);
         require(stall.isPositive(), "the stall timeout must be greater than 0");
         require(
                 grace.isEmpty()
                         || grace.get().compareTo(LEAST_GRACE) >= 0
                                 && grace.get().compareTo(MOST_GRACE) <= 0,
-                "the grace period must be between 1 s and 24 h, or unlimited");
+                "the grace period must be between 1 s and 24 h, or `unlimited`");
         allow = List.copyOf(allow);
     }
 

@@ -16,8 +16,7 @@ public record Selection(Map<String, String> options) {
         require(options.size() <= Choices.MOST, "at most " + Choices.MOST + " options can be selected");
         options.forEach((choice, option) -> require(
                 Choice.isName(choice) && Choice.isOption(option),
-                "choice and option names can contain only letters,"
-                        + " digits, \".\", \"_\" and \"-\", such as size=large"));
+                "choice and option names can contain only letters," + " digits, \".\", \"_\" and \"-\", as in `size=large`"));
         options = Collections.unmodifiableSortedMap(new TreeMap<>(options));
     }
 
@@ -28,7 +27,7 @@ public record Selection(Map<String, String> options) {
         if (!text.isEmpty())
             for (String word : text.split(",", -1)) {
                 String[] parts = word.split("=", -1);
-                require(parts.length == 2, "must be a list of choice=option pairs, such as size=large,r=4.5");
+                require(parts.length == 2, "must be a list of `choice=option` pairs, such as `size=large,r=4.5`");
                 require(options.put(parts[0], parts[1]) == null, "the same choice is given twice");
             }
         return new Selection(options);

@@ -30,6 +30,6 @@ public record IdlePolicy(Optional<Duration> after, Duration warning, Optional<Du
         require(
                 maxLife.isEmpty()
                         || !maxLife.get().isNegative() && !maxLife.get().isZero(),
-                "max-life must be greater than 0");
+                "`max-life` must be greater than 0");
     }
 }

@@ -27,7 +27,7 @@ public record NodeRules(
         List<String> gpus) {
     public NodeRules {
         gpus = List.copyOf(gpus);
-        require(gpus.size() == capacity.total().gpus(), "every GPU of a node must have a name");
+        require(gpus.size() == capacity.total().gpus(), "the number of GPU names must match the node's number of GPUs");
         require(isPositive(reservationLife), "the reservation lifetime must be greater than 0");
         require(isPositive(launchGrace), "the launch grace period must be greater than 0");
         require(isPositive(stopPatience), "the stop timeout must be greater than 0");

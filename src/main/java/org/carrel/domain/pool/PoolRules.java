@@ -61,11 +61,11 @@ public record PoolRules(
     public PoolRules {
         expected = List.copyOf(expected);
         require(max >= 1 && max <= SlotToken.SLOTS_MOST, "a pool must have 1 to 1000 machines, not " + max);
-        require(minFree >= 0 && minFree <= max, "min-free must be between 0 and " + max + ", not " + minFree);
+        require(minFree >= 0 && minFree <= max, "`min-free` must be between 0 and " + max + ", not " + minFree);
         require(stopped >= 0, "the number of stopped machines cannot be negative");
         require(expected.size() <= 1000, "a pool calendar can have at most 1000 entries");
         require(
                 binding == Binding.BY_CLAIM || minFree == 0 && stopped == 0,
-                "min-free must be 0, because Carrel cannot start machines in advance unless they run its agent");
+                "`min-free` must be 0, because Carrel cannot start machines in advance unless they run its agent");
     }
 }

@@ -31,7 +31,7 @@ public record Variables(Map<String, Stamped<Optional<SecretValue>>> byName) {
         for (String name : byName.keySet())
             require(
                     NAME.matcher(name).matches(),
-                    "a variable name can contain only letters, digits and _, and cannot start with a digit");
+                    "a variable name can contain only letters, digits and `_`, and cannot start with a digit");
     }
 
     public SortedMap<String, SecretValue> values() {
