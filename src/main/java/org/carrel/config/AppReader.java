@@ -298,7 +298,7 @@ final class AppReader {
         if (most.orElse(0) == 0) return Optional.empty();
         if (section.flag("service") || section.has("per-node"))
             section.error(
-                    "visitors", "cannot be used for a service; set anonymous: true to allow access without signing in");
+                    "visitors", "cannot be used for a service; set `anonymous: true` to allow access without signing in");
         kind.filter(it -> kinds.has(it, KindTrait.NEEDS_ACCOUNT))
                 .ifPresent(it -> section.error(
                         "visitors", "cannot be used for apps of kind " + it + ", which require users to sign in"));
@@ -331,7 +331,7 @@ final class AppReader {
         if (word.equals("false")) return 0;
         if (!word.matches("[1-9]\\d{0,4}") || Integer.parseInt(word) > Visitors.MOST)
             throw new InvalidValueException(
-                    "must be true, false or a number of concurrent visitors up to " + Visitors.MOST, word);
+                    "must be `true`, `false` or a number of concurrent visitors up to " + Visitors.MOST, word);
         return Integer.parseInt(word);
     }
 
@@ -346,14 +346,13 @@ final class AppReader {
         if (start == StartMode.ORDINARY) return start;
         if (kind.filter(known -> !kinds.has(known, KindTrait.FORKS)).isPresent())
             section.error(
-                    "start", "can be " + start.word() + " only for apps of kind " + kinds.namesWith(KindTrait.FORKS));
+                    "start", "can be `" + start.word() + "` only for apps of kind " + kinds.namesWith(KindTrait.FORKS));
         else if (service)
             section.error("start", "cannot be used for a service, because service replicas are not started on demand");
         else if (section.has("files") && section.flag("files"))
             section.error(
                     "start",
-                    "cannot be " + start.word()
-                            + " with files: true, because forked sessions cannot use a user's home directory");
+                    "cannot be `" + start.word() + "` with `files: true`, because forked sessions cannot use a user's home directory");
         return start;
     }
 
@@ -361,7 +360,7 @@ final class AppReader {
         return Arrays.stream(StartMode.values())
                 .filter(start -> start.word().equals(word))
                 .findFirst()
-                .orElseThrow(() -> new InvalidValueException("must be ordinary, auto or fork", word));
+                .orElseThrow(() -> new InvalidValueException("must be `ordinary`, `auto` or `fork`", word));
     }
 
     private Optional<Service> service(AppId id, SectionReader section, Path base) {
@@ -391,12 +390,12 @@ final class AppReader {
         if (service)
             for (String key : QuotaReader.KEYS)
                 if (section.has(key))
-                    section.error(key, "cannot be used for a service; set the number of replicas with carrel launch");
+                    section.error(key, "cannot be used for a service; set the number of replicas with `carrel launch`");
         if (!service)
             for (String key : List.of("install", "anonymous", "host", "trusted", "port"))
-                if (section.has(key)) section.error(key, "can only be used for a service (service: true)");
+                if (section.has(key)) section.error(key, "can only be used for a service (`service: true`)");
         if (!section.has("port"))
-            for (String key : FRONT_KEYS) if (section.has(key)) section.error(key, "can only be used when port is set");
+            for (String key : FRONT_KEYS) if (section.has(key)) section.error(key, "can only be used when `port` is set");
         Optional<FrontRules> front = section.has("port") ? Optional.of(front(section, base)) : Optional.empty();
         return service ? Optional.of(new Service(install, anonymous, own, trusted, perNode, front)) : Optional.empty();
     }
@@ -419,12 +418,12 @@ final class AppReader {
     private static Optional<FrontRules.Encrypted> encrypted(SectionReader section, Path base) {
         Optional<String> clients = section.value("client-ca", text -> path(text, base));
         if (!section.has("tls-port")) {
-            if (clients.isPresent()) section.error("client-ca", "can only be used when tls-port is set");
+            if (clients.isPresent()) section.error("client-ca", "can only be used when `tls-port` is set");
             return Optional.empty();
         }
         int port = section.number("tls-port", 1, 65_535, FrontRules.DEFAULT_PORT);
         if (port == section.number("port", 1, 65_535, FrontRules.DEFAULT_PORT))
-            section.error("tls-port", "must be different from port");
+            section.error("tls-port", "must be different from `port`");
         if (!section.has("users") && !section.has("groups"))
             section.warning(
                     "tls-port",
@@ -456,8 +455,7 @@ final class AppReader {
         if (section.has("idle-warning") && after.isPresent() && warning.compareTo(after.get()) >= 0)
             section.error(
                     "idle-warning",
-                    "must be shorter than idle (" + Quantities.words(after.get()) + "), not \""
-                            + Quantities.words(warning) + "\"");
+                    "must be shorter than `idle` (" + Quantities.words(after.get()) + "), not \"" + Quantities.words(warning) + "\"");
         return new IdlePolicy(
                 after, warning, section.durationOrNever("max-life", Optional.empty()), !section.has("idle"));
     }
@@ -467,8 +465,7 @@ final class AppReader {
         Duration window = Quantities.duration(word);
         if (window.compareTo(App.LEAST_RESUME_WINDOW) < 0 || window.compareTo(App.MOST_RESUME_WINDOW) > 0)
             throw new InvalidValueException(
-                    "must be from " + Quantities.words(App.LEAST_RESUME_WINDOW) + " to "
-                            + Quantities.words(App.MOST_RESUME_WINDOW) + ", or never",
+                    "must be from " + Quantities.words(App.LEAST_RESUME_WINDOW) + " to " + Quantities.words(App.MOST_RESUME_WINDOW) + ", or `never`",
                     word);
         return Optional.of(window);
     }
@@ -478,8 +475,7 @@ final class AppReader {
         Duration grace = Quantities.duration(word);
         if (grace.compareTo(FrontRules.LEAST_GRACE) < 0 || grace.compareTo(FrontRules.MOST_GRACE) > 0)
             throw new InvalidValueException(
-                    "must be from " + Quantities.words(FrontRules.LEAST_GRACE) + " to "
-                            + Quantities.words(FrontRules.MOST_GRACE) + ", or never",
+                    "must be from " + Quantities.words(FrontRules.LEAST_GRACE) + " to " + Quantities.words(FrontRules.MOST_GRACE) + ", or `never`",
                     word);
         return Optional.of(grace);
     }
@@ -528,8 +524,7 @@ final class AppReader {
     static UserId user(String text) {
         if (!UserId.isWellFormed(text))
             throw new InvalidValueException(
-                    "must contain user names of 1 to 64 characters (a-z, 0-9 and _ . @ -) that start with a"
-                            + " letter or _ and are not reserved",
+                    "must contain user names of 1 to 64 characters (a-z, 0-9 and `_ . @ -`); each" + " name must start with a letter or `_` and must not be a reserved name",
                     text);
         return new UserId(text);
     }

@@ -93,7 +93,7 @@ final class AppsDirectory {
         if (tree.get("path").isPresent())
             own.error(
                     new SectionReader(tree, "", own).keyWhere("path"),
-                    "path cannot be set in this file; the app's path is the directory that contains the file");
+                    "`path` cannot be set in this file; the app's path is the directory that contains the file");
         Given given = new Given(kind(child, tree), Optional.of(child.toString()));
         Optional<App> app = own.hasErrors()
                 ? Optional.empty()

@@ -26,7 +26,7 @@ final class AttachmentReader {
             for (String other : List.of("secure-cookie-key", "accounts"))
                 if (section.has(other))
                     section.error(
-                            other, "can only be used when rserver is set to the address of a running RStudio Server");
+                            other, "can only be used when `rserver` is set to the address of a running RStudio Server");
             return Optional.empty();
         }
         if (kind.isPresent() && !kinds.has(kind.get(), KindTrait.ATTACHES) || service) {

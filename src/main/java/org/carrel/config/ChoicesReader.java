@@ -64,8 +64,7 @@ final class ChoicesReader {
         else if (!options.getFirst().audience().equals(Audience.EVERYBODY))
             section.error(
                     "options",
-                    "must start with an option that is not restricted by users"
-                            + " or groups, because the first option is the default");
+                    "must start with an option that has no `users` or `groups`" + " setting, because the first option is the default");
         else return Optional.of(new Choice(name, title, options));
         return Optional.empty();
     }
@@ -89,7 +88,7 @@ final class ChoicesReader {
         Audience audience = AppReader.audience(section, Optional.empty());
         ResourceReader resources = ResourceReader.read(section, demand);
         if (section.has("image") && containers.isEmpty())
-            section.error("image", "can only be used if the app itself has an image");
+            section.error("image", "can only be used if the app itself has an `image` setting");
         AppChanges changes = new AppChanges(
                 resources.cpuMillis(),
                 resources.memoryBytes(),

@@ -36,7 +36,7 @@ final class ContainerReader {
         Optional<String> brief = section.value("image", this::image);
         if (brief.filter(name -> name.startsWith(TO_BE_COMPLETED)).isPresent())
             section.warning(
-                    "image", "is a placeholder left by carrel import; replace it with the name of the app's image");
+                    "image", "is a placeholder left by `carrel import`; replace it with the name of the app's image");
         Optional<SectionReader> container = section.section("container");
         if (container.isEmpty()) return brief.map(Container::new);
         SectionReader more = container.get();
@@ -81,9 +81,7 @@ final class ContainerReader {
                 .findFirst();
         wrong.ifPresent(name -> section.error(
                 "labels",
-                "contains the invalid label \"" + SettingsTree.shown(name)
-                        + "\"; names cannot contain spaces or =, values must be a single line, and "
-                        + Container.OUR_LABELS + " is reserved for Carrel"));
+                "contains the invalid label \"" + SettingsTree.shown(name) + "\"; names cannot contain spaces or `=`, values must be a single line, and " + Container.OUR_LABELS + " is reserved for Carrel"));
         return tooMany || wrong.isPresent() ? Optional.empty() : Optional.of(labels);
     }
 
@@ -97,7 +95,7 @@ final class ContainerReader {
     private static String network(String name) {
         if (!Container.isNetwork(name))
             throw new InvalidValueException(
-                    "must be a container network other than the host network, such as bridge or none", name);
+                    "must be a container network other than the host network, such as `bridge` or `none`", name);
         return name;
     }
 }

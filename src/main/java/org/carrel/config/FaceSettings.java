@@ -68,7 +68,7 @@ public record FaceSettings(Optional<Maat> maat, boolean shinyProxy, Optional<Str
 
     private static String url(String text) {
         if (!URL.matcher(text).matches())
-            throw new InvalidValueException("must be a URL without ? or #, such as https://www.example.org", text);
+            throw new InvalidValueException("must be a URL without `?` or `#`, such as https://www.example.org", text);
         return text.replaceFirst("/+$", "");
     }
 

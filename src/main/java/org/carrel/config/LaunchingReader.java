@@ -38,8 +38,7 @@ final class LaunchingReader {
             if (command.stream().anyMatch(word -> word.contains(PREFIX)))
                 section.error(
                         "seats",
-                        "cannot be used with {prefix} in the command, because each"
-                                + " user of a shared session has a different URL path");
+                        "cannot be used with `{prefix}` in the command, because each" + " user of a shared session has a different URL path");
         }
         return warm.map(launching::with).orElse(launching).withSeats(seats);
     }
@@ -66,6 +65,6 @@ final class LaunchingReader {
         else if (service)
             section.error(key, "cannot be used for a service, because service replicas are not started on demand");
         else if (section.has("files") && section.flag("files"))
-            section.error(key, "cannot be used with files: true, because sessions with a home directory " + why);
+            section.error(key, "cannot be used with `files: true`, because sessions with a home directory " + why);
     }
 }

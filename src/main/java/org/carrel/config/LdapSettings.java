@@ -75,7 +75,7 @@ public record LdapSettings(
 
     private static String attribute(String text) {
         if (!ATTRIBUTE.matcher(text).matches())
-            throw new InvalidValueException("must be an attribute name such as uid", text);
+            throw new InvalidValueException("must be an attribute name such as `uid`", text);
         return text;
     }
 }

@@ -13,7 +13,7 @@ public record PamSettings(String service) implements ProviderSettings.Way {
 
     static String service(String text) {
         if (!SERVICE.matcher(text).matches())
-            throw new InvalidValueException("must be the name of a file in /etc/pam.d, such as carrel", text);
+            throw new InvalidValueException("must be the name of a file in /etc/pam.d, such as `carrel`", text);
         return text;
     }
 }

@@ -81,14 +81,12 @@ final class PoolReader {
             if (agent.isEmpty() && (key.equals("stopped") ? stopped : minFree) > 0)
                 section.error(
                         key,
-                        "requires the Carrel agent, which assigns each machine to a single"
-                                + " user; set agent: 8786 and use an image with Carrel in /opt/carrel."
-                                + " Without the agent, machines can only be launched on demand");
+                        "requires the Carrel agent, which assigns each machine to a single" + " user; set `agent: 8786` and use an image with Carrel in /opt/carrel." + " Without the agent, machines can only be launched on demand");
         if (minFree > max)
             section.error("min-free", "must be at most the value of `max` (" + max + "), not " + minFree);
         for (String key : List.of("image", "type"))
             if (!section.has(key))
-                section.error(key, "is missing; a pool requires both image and type to launch machines");
+                section.error(key, "is missing; a pool requires both `image` and `type` to launch machines");
         String userData = userData(section, base, agent.isPresent());
         Rental rental = new Rental(
                 name,
@@ -159,9 +157,7 @@ final class PoolReader {
             if (key.length() > 128 || value.length() > 256 || key.startsWith("aws:") || key.startsWith("carrel:"))
                 section.error(
                         "tags",
-                        "contains the invalid tag \"" + SettingsTree.shown(key)
-                                + "\"; names can have up to 128 characters and cannot start with"
-                                + " aws: or carrel:, and values can have up to 256 characters");
+                        "contains the invalid tag \"" + SettingsTree.shown(key) + "\"; names can have up to 128 characters and cannot start with" + " `aws:` or `carrel:`, and values can have up to 256 characters");
         });
         return tags;
     }
@@ -187,7 +183,7 @@ final class PoolReader {
         if (hasAgent && !(text.contains("{token}") && text.contains("{key}")))
             section.error(
                     "user-data",
-                    "must pass {token} and {key} to the Carrel agent on the machine; see carrel inside --help");
+                    "must pass `{token}` and `{key}` to the Carrel agent" + " on the machine; see `carrel inside --help`");
         return text;
     }
 
@@ -211,7 +207,7 @@ final class PoolReader {
         if (!section.has("idle") && !section.has("max-life")) return IdlePolicy.DEFAULT;
         Optional<Duration> idle = section.durationOrNever("idle", IdlePolicy.DEFAULT.after());
         if (idle.filter(time -> time.compareTo(IDLE_LEAST) < 0).isPresent())
-            section.error("idle", "must be at least " + Quantities.words(IDLE_LEAST) + ", or never");
+            section.error("idle", "must be at least " + Quantities.words(IDLE_LEAST) + ", or `never`");
         Optional<Duration> life = section.durationOrNever("max-life", Optional.empty());
         return new IdlePolicy(idle, IdlePolicy.DEFAULT.warning(), life);
     }

@@ -59,7 +59,7 @@ public final class RInstall {
     public Outcome ensure(boolean mayInstall) throws InterruptedException {
         boolean r = tools.has("Rscript");
         if (r && tools.hasShiny()) return new Outcome.Present();
-        String missing = r ? "The R package shiny is not installed" : "R is not installed";
+        String missing = r ? "The R package `shiny` is not installed" : "R is not installed";
         if (!mayInstall) return missing(missing + ", and automatic installation is turned off by --no-install");
         if (!tools.has("apt-get"))
             return missing(missing + ", and automatic installation works only on Debian and Ubuntu");

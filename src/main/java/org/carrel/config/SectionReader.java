@@ -79,7 +79,7 @@ final class SectionReader {
         return value(key, word -> switch (word) {
                     case "true" -> true;
                     case "false" -> false;
-                    default -> throw new InvalidValueException("must be true or false", word);
+                    default -> throw new InvalidValueException("must be `true` or `false`", word);
                 })
                 .orElse(false);
     }
@@ -115,7 +115,7 @@ final class SectionReader {
     }
 
     private static Duration positive(Duration duration, String word) {
-        if (duration.isZero()) throw new InvalidValueException("must be a duration greater than 0, or never", word);
+        if (duration.isZero()) throw new InvalidValueException("must be a duration greater than 0, or `never`", word);
         return duration;
     }
 

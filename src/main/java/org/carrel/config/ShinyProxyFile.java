@@ -57,7 +57,7 @@ public final class ShinyProxyFile {
             Map.entry("my-apps-mode", NO_LOOKS),
             Map.entry("hide-navbar", "is not supported, but users can collapse the toolbar on a session's page"),
             Map.entry(
-                    "notification-message", "was not imported: use the notices setting to show a message to all users"),
+                    "notification-message", "was not imported: use the `notices` setting to show a message to all users"),
             Map.entry("ldap", OTHER_SIGN_IN),
             Map.entry("openid", OTHER_SIGN_IN),
             Map.entry("saml", OTHER_SIGN_IN),
@@ -66,18 +66,17 @@ public final class ShinyProxyFile {
             Map.entry("kerberos", OTHER_SIGN_IN),
             Map.entry("webservice", OTHER_SIGN_IN),
             Map.entry("custom-header", OTHER_SIGN_IN),
-            Map.entry("container-log-path", "is not needed: use carrel logs to view a session's output"),
+            Map.entry("container-log-path", "is not needed: use `carrel logs` to view a session's output"),
             Map.entry(
                     "usage-stats-url",
-                    "was not imported: Carrel records usage in its ledger (see carrel"
-                            + " ledger); set ledger.database to store the ledger in PostgreSQL"),
+                    "was not imported: Carrel records usage in its ledger (see `carrel" + " ledger`); set ledger.database to store the ledger in PostgreSQL"),
             Map.entry(
                     "stop-proxies-on-shutdown",
                     "is not supported: sessions keep running when Carrel stops or restarts"),
             Map.entry(
                     "default-stop-proxy-on-logout", "is not supported: sessions keep running after the user signs out"),
-            Map.entry("kubernetes", "is not supported: Carrel manages its own cluster; add nodes with carrel invite"),
-            Map.entry("ecs", "is not supported: Carrel manages its own cluster; add nodes with carrel invite"),
+            Map.entry("kubernetes", "is not supported: Carrel manages its own cluster; add nodes with `carrel invite`"),
+            Map.entry("ecs", "is not supported: Carrel manages its own cluster; add nodes with `carrel invite`"),
             Map.entry("realm-id", "is not supported: SHINYPROXY_REALM_ID is not set for apps"),
             Map.entry("same-site-cookie", "is not configurable: cookies are not sent to frames on other sites"),
             Map.entry("api-security", "is not configurable: pages on other sites cannot call the API"));
@@ -99,8 +98,7 @@ public final class ShinyProxyFile {
     private static final Map<String, String> SERVER = Map.of(
             "servlet", "was not imported: the portal is always served at /, not under a subpath",
             "ssl",
-                    "was not imported: the tls setting requires the certificate and key as"
-                            + " PEM files; export them with openssl pkcs12 -in KEYSTORE -nodes",
+                    "was not imported: the `tls` setting requires the certificate and key as" + " PEM files; export them with `openssl pkcs12 -in KEYSTORE -nodes`",
             "frame-options",
                     "was not imported: use each app's `embed` setting to list the sites that can embed the app",
             "compression", "");
@@ -131,7 +129,7 @@ public final class ShinyProxyFile {
         SettingsTree.Fields tree = ofVersion2(new SpringDocuments(profiles, notes).together(documents));
         SpringSection top = new SpringSection(tree, new SpringAnswers(tree), notes);
         if (!top.has("proxy"))
-            throw new IOException(named + " has no proxy section; check that it is ShinyProxy's application.yml");
+            throw new IOException(named + " has no `proxy` section; check that it is ShinyProxy's application.yml");
         SpringSection proxy = top.section("proxy");
         YamlText yaml = new YamlText();
         yaml.comment(
@@ -211,9 +209,7 @@ public final class ShinyProxyFile {
         if (behind && everywhere)
             notes.add(
                     port,
-                    "only a reverse proxy on this machine can now reach the portal; if"
-                            + " your proxy runs on another machine or in a container, add its"
-                            + " address to trusted-proxies and set listen: 0.0.0.0:8080");
+                    "only a reverse proxy on this machine can now reach the portal; if" + " your proxy runs on another machine or in a container, add its" + " address to `trusted-proxies` and set `listen: 0.0.0.0:8080`");
         else if (everywhere)
             notes.add(
                     port,
@@ -249,8 +245,7 @@ public final class ShinyProxyFile {
         Optional<String> engine = proxy.text("container-backend").filter(word -> !word.equals("docker"));
         engine.ifPresent(word -> notes.add(
                 backend,
-                SettingsTree.shown(word) + " is not used: each node runs containers with its own Docker"
-                        + " Engine; add nodes to the cluster with carrel invite"));
+                SettingsTree.shown(word) + " is not used: each node runs containers with its own Docker" + " Engine; add nodes to the cluster with `carrel invite`"));
         if (signIn.equals(BY_NOBODY))
             notes.add(
                     signInAt,
@@ -304,8 +299,7 @@ public final class ShinyProxyFile {
                         "this user was not imported: "
                                 + (password.isEmpty()
                                         ? "the password is missing"
-                                        : "user names must have 1 to 64 characters (a-z, 0-9"
-                                                + " and _ . @ -) and start with a letter or _"));
+                                        : "user names must have 1 to 64 characters (a-z, 0-9" + " and _ . @ -) and start with a letter or `_`"));
             else if (!names.add(name))
                 notes.add(
                         where,

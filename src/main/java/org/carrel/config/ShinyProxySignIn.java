@@ -87,7 +87,7 @@ final class ShinyProxySignIn {
         yaml.list("scopes", scopes);
         yaml.value("username", said.text("username-attribute").orElse("email"));
         said.text("roles-claim").ifPresent(claim -> yaml.value("groups-from", claim));
-        notes.add(where, "register Carrel's URLs with the identity provider; carrel check lists them");
+        notes.add(where, "register Carrel's URLs with the identity provider; `carrel check` lists them");
     }
 
     private void directory(YamlText yaml) {
@@ -115,8 +115,7 @@ final class ShinyProxySignIn {
                 && said.text("starttls").isEmpty())
             notes.add(
                     where,
-                    "ShinyProxy sent passwords to the LDAP server unencrypted, but Carrel uses StartTLS;"
-                            + " if the server does not support StartTLS, use ldaps:// or set insecure: true");
+                    "ShinyProxy sent passwords to the LDAP server unencrypted, but Carrel uses StartTLS;" + " if the server does not support StartTLS, use ldaps:// or set `insecure: true`");
     }
 
     private static String below(Optional<String> place, String base) {

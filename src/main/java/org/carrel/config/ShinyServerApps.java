@@ -68,7 +68,7 @@ final class ShinyServerApps {
     private void locations(ShinyServerScope scope) {
         for (Directive inner : scope.self().inner()) if (inner.is("location")) locations(scope.below(inner));
         if (scope.isVain())
-            note(scope.self(), "this location has no apps, because it has neither site_dir nor app_dir");
+            note(scope.self(), "this location has no apps, because it has neither `site_dir` nor `app_dir`");
         scope.own("app_dir").ifPresent(said -> path(said).ifPresent(path -> app(scope, said, path, scope.path())));
         scope.own("site_dir").ifPresent(said -> path(said).ifPresent(root -> site(scope, said, root)));
     }
@@ -97,13 +97,11 @@ final class ShinyServerApps {
         for (Path left : site.left())
             note(
                     said,
-                    left + " was not scanned, because it is not readable or is"
-                            + " nested too deeply; add its apps to the apps section");
+                    left + " was not scanned, because it is not readable or is nested" + " too deeply; add its apps to the `apps` section");
         note(
                 said,
                 (site.apps().isEmpty() ? root + " contains no apps yet; apps" : "apps")
-                        + " that you add to this site_dir later need their own entry in the apps"
-                        + " section; use a reverse proxy to serve static files such as index.html");
+                        + " that you add to this `site_dir` later need their own entry in the `apps`" + " section; use a reverse proxy to serve static files such as index.html");
         for (Path app : site.apps()) {
             String below = root.relativize(app).toString();
             String address =
@@ -140,15 +138,12 @@ final class ShinyServerApps {
         if (written.size() == SettingsReader.APPS_MOST)
             return Optional.of("Carrel supports at most " + SettingsReader.APPS_MOST + " apps");
         if (id.isEmpty())
-            return Optional.of("an app name must contain letters or digits; add the"
-                    + " app to the apps section under a valid name");
+            return Optional.of("an app name must contain letters or digits; add the" + " app to the `apps` section under a valid name");
         return switch (ShinyServerSite.programIn(path)) {
             case PYTHON ->
-                Optional.of("it is a Shiny for Python app; add it with kind: web and"
-                        + " command: [shiny, run, --port, \"{port}\", app.py]");
+                Optional.of("it is a Shiny for Python app; add it with `kind: web` and" + " `command: [shiny, run, --port, \"{port}\", app.py]`");
             case QUARTO ->
-                Optional.of("it is a Quarto document; add it with kind: web and command:"
-                        + " [quarto, serve, FILE.qmd, --port, \"{port}\", --no-browser]");
+                Optional.of("it is a Quarto document; add it with `kind: web` and `command:" + " [quarto, serve, FILE.qmd, --port, \"{port}\", --no-browser]`");
             case SHINY, NONE -> Optional.empty();
         };
     }
@@ -181,7 +176,7 @@ final class ShinyServerApps {
         else if (open) yaml.value("idle", UNUSED_PAGES);
         Optional<Directive> start = scope.find("app_init_timeout");
         int wait = number(start, 0, 0);
-        if (wait > START_MOST) note(start.get(), "app_init_timeout was reduced to 1h, the maximum start timeout");
+        if (wait > START_MOST) note(start.get(), "`app_init_timeout` was reduced to 1h, the maximum start timeout");
         if (wait > 0 && wait != USUAL_START)
             yaml.value("start-timeout", Quantities.words(Duration.ofSeconds(Math.min(wait, START_MOST))));
         if (scope.find("reconnect").filter(it -> !ShinyServerAdvice.isOn(it)).isPresent())
@@ -222,8 +217,7 @@ final class ShinyServerApps {
                             all::add,
                             () -> note(
                                     said.get(),
-                                    SettingsTree.shown(word) + " was not imported: names must have 1 to 64 characters"
-                                            + " (letters, digits and _ . @ -) and start with a letter or _"));
+                                    SettingsTree.shown(word) + " was not imported: names must have 1 to 64 characters" + " (letters, digits and _ . @ -) and start with a letter or `_`"));
         return all;
     }
 

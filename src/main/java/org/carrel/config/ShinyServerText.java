@@ -73,14 +73,14 @@ final class ShinyServerText {
             Optional<Word> first = next();
             if (first.isEmpty() && of.isPresent())
                 throw new Unreadable(
-                        of.get().line(), "the " + SettingsTree.shown(of.get().text()) + " block has no closing }");
+                        of.get().line(), "the " + SettingsTree.shown(of.get().text()) + " block has no closing `}`");
             if (first.isEmpty()) return all;
             Word name = first.get();
             if (name.is("}") && of.isPresent()) return all;
             if (name.is("}"))
-                throw new Unreadable(name.line(), "unexpected }; check for an extra } on or above this line");
+                throw new Unreadable(name.line(), "unexpected `}`: check for an extra `}` on or above this line");
             if (name.is("{"))
-                throw new Unreadable(name.line(), "unexpected {; a block must start with a name such as server");
+                throw new Unreadable(name.line(), "unexpected `{`: a block must start with a name such as `server`");
             if (name.is(";")) continue;
             if (++directives > DIRECTIVES_MOST)
                 throw new Unreadable(name.line(), "the file has more than " + DIRECTIVES_MOST + " directives");

@@ -16,10 +16,10 @@ final class SourceReader {
         Optional<String> revision = section.string("revision");
         if (!section.has("source")) {
             for (String key : List.of("revision", "prepare"))
-                if (section.has(key)) section.error(key, "can only be used when source is set");
+                if (section.has(key)) section.error(key, "can only be used when `source` is set");
             return Optional.empty();
         }
-        if (section.has("path")) section.error("source", "cannot be used with path; set only one of the two");
+        if (section.has("path")) section.error("source", "cannot be used with `path`; set only one of the two");
         if (address.isEmpty()) return Optional.empty();
         if (revision.filter(it -> Source.isRevision(address.get(), it)).isEmpty()) {
             String what = Source.isArchive(address.get())
@@ -27,7 +27,7 @@ final class SourceReader {
                     : "a full commit ID (40 hex digits, from git rev-parse HEAD)";
             section.error(
                     section.has("revision") ? "revision" : "source",
-                    (section.has("revision") ? "must be " : "requires revision to be set to ") + what
+                    (section.has("revision") ? "must be " : "requires `revision` to be set to ") + what
                             + ", so that every node runs the same code");
             return Optional.empty();
         }

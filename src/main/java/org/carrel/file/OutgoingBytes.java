@@ -76,7 +76,7 @@ public final class OutgoingBytes implements AutoCloseable {
         askedNanos = System.nanoTime();
         if (wanted == number) return last;
         if (wanted != number + 1 || last.last())
-            throw new IOException("chunk " + wanted + " was requested out of order");
+            throw new IOException("file transfer failed: chunk " + wanted + " was requested out of order");
         Piece next = next();
         number = wanted;
         last = next;

@@ -41,7 +41,7 @@ public final class Privileges {
     /// Makes ready what giving up root needs, which takes a while the first time. From any thread.
     static void prepare() {
         if (Native.CALL.type().parameterCount() == 0)
-            throw new IllegalStateException("a native call must have parameters");
+            throw new IllegalStateException("internal error: a C library function was declared without parameters");
     }
 
     /// @throws IOException when any step is refused; the caller must then stop, since half a change is none

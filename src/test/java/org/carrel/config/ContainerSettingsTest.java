@@ -83,9 +83,9 @@ class ContainerSettingsTest {
                         "apps.a.image must be an image name such as rocker/shiny:4, not \"x y\"",
                         "apps.b.container requires an image",
                         "apps.c.container.network must be a container network other than"
-                                + " the host network, such as bridge or none, not \"host\"",
+                                + " the host network, such as `bridge` or `none`, not \"host\"",
                         "apps.d.container.network must be a container network other than the"
-                                + " host network, such as bridge or none, not \"container:y\"",
+                                + " host network, such as `bridge` or `none`, not \"container:y\"",
                         "apps.e.container.volumes must be an absolute path, not data",
                         "apps.f.container.volumes must be a path that does not contain \"..\", not /srv/../root",
                         "apps.g.container.volumes must be a host path, a container path, and ro or rw, such as"
@@ -94,7 +94,7 @@ class ContainerSettingsTest {
                         "apps.i.container.pull must be \"missing\", \"always\" or \"never\", not \"sometimes\"",
                         "unknown key \"privileged\" in apps.i.container",
                         "apps.j.container.labels contains the invalid label \"org.carrel.session\"; names cannot"
-                                + " contain spaces or =, values must be a single line, and org.carrel. is reserved for Carrel");
+                                + " contain spaces or `=`, values must be a single line, and org.carrel. is reserved for Carrel");
     }
 
     @Test

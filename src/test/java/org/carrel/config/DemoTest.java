@@ -162,7 +162,7 @@ class DemoTest {
         assertThat(new FakeTools(true, false).ensure(true)).asString().contains("only on Debian");
         assertThat(new FakeTools(true, false, "Rscript").ensure(false))
                 .asString()
-                .contains("The R package shiny is not installed");
+                .contains("The R package `shiny` is not installed");
     }
 
     @Test

@@ -159,16 +159,16 @@ class PoolSettingsTest {
                 """).said())
                 .containsExactly(
                         "carrel.yaml:2:8: error: pools.Lab is not a valid pool name; use 1 to 31 characters (a-z, 0-9 and -), starting with a letter",
-                        "carrel.yaml:4:5: error: pools.one.image is missing; a pool requires both image and type to launch machines",
-                        "carrel.yaml:4:5: error: pools.one.type is missing; a pool requires both image and type to launch machines",
+                        "carrel.yaml:4:5: error: pools.one.image is missing; a pool requires both `image` and `type` to launch machines",
+                        "carrel.yaml:4:5: error: pools.one.type is missing; a pool requires both `image` and `type` to launch machines",
                         "carrel.yaml:4:13: error: pools.one.engine must be ec2, not \"azure\"",
-                        "carrel.yaml:5:15: error: pools.one.min-free requires the Carrel agent, which assigns each machine to a single user; set agent: 8786 and use an image with Carrel in /opt/carrel. Without the agent, machines can only be launched on demand",
+                        "carrel.yaml:5:15: error: pools.one.min-free requires the Carrel agent, which assigns each machine to a single user; set `agent: 8786` and use an image with Carrel in /opt/carrel. Without the agent, machines can only be launched on demand",
                         "carrel.yaml:5:15: error: pools.one.min-free must be at most the value of `max` (1), not 2",
-                        "carrel.yaml:7:11: error: pools.one.idle must be at least 5m, or never",
+                        "carrel.yaml:7:11: error: pools.one.idle must be at least 5m, or `never`",
                         "carrel.yaml:8:19: error: pools.one.cost.month requires cost.hour (the hourly price of one machine) to calculate the monthly cost",
                         "carrel.yaml:9:5: error: unknown key \"colour\" in pools.one",
                         "carrel.yaml:14:16: error: pools.two.user-data refers to a file that does not exist: missing.sh",
-                        "carrel.yaml:15:11: error: pools.two.tags contains the invalid tag \"aws:x\"; names can have up to 128 characters and cannot start with aws: or carrel:, and values can have up to 256 characters",
+                        "carrel.yaml:15:11: error: pools.two.tags contains the invalid tag \"aws:x\"; names can have up to 128 characters and cannot start with `aws:` or `carrel:`, and values can have up to 256 characters",
                         "carrel.yaml:17:46: error: pools.two.calendar.Class.until must be later than the time in `from`",
                         "carrel.yaml:18:14: error: pools.two.calendar.Other.until is missing; each calendar entry requires the settings `from`, `until` and `users`",
                         "carrel.yaml:18:21: error: pools.two.calendar.Other.from must be a local date and time such as 2026-10-05T09:00, not \"tomorrow\"");

@@ -50,14 +50,14 @@ class SettingsProblemsTest {
                         "carrel.yaml:4:22: error: node.capacity.memory must be a size such as 512M or 2G, not \"lots\"",
                         "carrel.yaml:4:38: error: node.capacity.sessions must be a whole number from 0 to 10000, not \"-1\"",
                         "carrel.yaml:5:8: error: drain must be a duration such as 90s, 30m, 1h or 2d, not \"30\"; add a unit, such as 30s, 30m or 30h",
-                        "carrel.yaml:6:6: error: log must be plain or json, not \"jsno\"; did you mean \"json\"?",
+                        "carrel.yaml:6:6: error: log must be `plain` or `json`, not \"jsno\"; did you mean \"json\"?",
                         "carrel.yaml:8:3: error: \"Faithful\" is not a valid app name; use 1 to 40 characters (a-z, 0-9, _ and -), starting with a letter or digit",
                         "carrel.yaml:10:11: error: apps.faithful.kind must be one of jupyter, rserve, rstudio, shiny, web, not \"shinny\"; did you mean \"shiny\"?",
                         "carrel.yaml:11:5: error: unknown key \"idel\" in apps.faithful; did you mean \"idle\"?",
                         "carrel.yaml:12:13: error: apps.faithful.memory must be at least 16M, not \"1K\"",
-                        "carrel.yaml:14:19: error: apps.faithful.idle-warning must be shorter than idle (5m), not \"10m\"",
+                        "carrel.yaml:14:19: error: apps.faithful.idle-warning must be shorter than `idle` (5m), not \"10m\"",
                         "carrel.yaml:15:20: error: apps.faithful.start-timeout must be from 1s to 1h, not \"2h\"",
-                        "carrel.yaml:16:20: error: apps.faithful.resume-window must be from 5s to 1h, or never, not \"1s\"",
+                        "carrel.yaml:16:20: error: apps.faithful.resume-window must be from 5s to 1h, or `never`, not \"1s\"",
                         "carrel.yaml:18:5: error: apps.tool.kind is missing; set it to one of jupyter, rserve, rstudio, shiny, web",
                         "carrel.yaml:18:14: error: apps.tool.command must be a list such as [python3, -m, http.server], because the command is not run by a shell",
                         "carrel.yaml:19:16: error: upgrade-drain must be from 0s to 1d, not \"2d\"");
@@ -112,7 +112,7 @@ class SettingsProblemsTest {
                         "carrel.yaml:2:28: error: apps.a.per-user must be a whole number from 1 to 100000, or unlimited, not \"0\"",
                         "carrel.yaml:2:41: error: apps.a.sessions must be a whole number from 1 to 100000, or unlimited, not \"many\"",
                         "carrel.yaml:2:55: error: apps.a.weekly must be a duration such as 90s, 30m, 1h or 2d, not \"20\"; add a unit, such as 20s, 20m or 20h",
-                        "carrel.yaml:3:41: error: apps.b.weekly cannot be used for a service; set the number of replicas with carrel launch",
+                        "carrel.yaml:3:41: error: apps.b.weekly cannot be used for a service; set the number of replicas with `carrel launch`",
                         "carrel.yaml:5:20: error: groups.students.idle must be from 1m to 366d, or never, not \"10s\"",
                         "carrel.yaml:5:25: error: unknown key \"per-usr\" in groups.students; did you mean \"per-user\"?",
                         "carrel.yaml:5:47: error: groups.students.max-life must be a duration such as 90s, 30m, 1h or 2d, not \"unlimited\"",
@@ -137,7 +137,7 @@ class SettingsProblemsTest {
                 groups: {students: }
                 """))
                 .containsExactly(
-                        "carrel.yaml:2:10: warning: node.roles is empty, so this node has both roles, agent and gateway; for a node that only runs sessions, set it to agent",
+                        "carrel.yaml:2:10: warning: node.roles is empty, so this node has both roles, `agent` and `gateway`; for a node that only runs sessions, set it to `agent`",
                         "carrel.yaml:4:29: warning: apps.list.groups is empty, so only administrators can use the app; remove this setting to allow all signed-in users",
                         "carrel.yaml:5:28: warning: apps.both.users is empty, so only administrators can use the app; remove this setting to allow all signed-in users",
                         "carrel.yaml:5:39: warning: apps.both.groups is empty, so only administrators can use the app; remove this setting to allow all signed-in users",
@@ -199,7 +199,7 @@ class SettingsProblemsTest {
                         "carrel.yaml:1:17: error: notify.mail must be an email address such as ada@lab.example, not \"ada\"");
         assertThat(said("notify: {mail: ada@lab.example}"))
                 .containsExactly(
-                        "carrel.yaml:1:16: error: notify.mail requires a mail server; add mail: {server: smtp://mail.lab.example, from: carrel@lab.example}");
+                        "carrel.yaml:1:16: error: notify.mail requires a mail server; add `mail: {server: smtp://mail.lab.example, from: carrel@lab.example}`");
         assertThat(said("mail: {server: mail.lab.example, user: carrel}"))
                 .containsExactly(
                         "carrel.yaml:1:7: error: mail.from is missing",
@@ -233,7 +233,7 @@ class SettingsProblemsTest {
     void backups_need_a_place_and_a_key_that_others_open() {
         assertThat(said("backup: {recipient: age1abc, at: noon, keep: 0}"))
                 .containsExactly(
-                        "carrel.yaml:1:9: error: backup.to is missing; backups require a target directory (to) and a public key for encryption (recipient)",
+                        "carrel.yaml:1:9: error: backup.to is missing; backups require a target directory (`to`) and a public key for encryption (`recipient`)",
                         "carrel.yaml:1:21: error: backup.recipient must be a public key from age-keygen (age1…), not \"age1abc\"",
                         "carrel.yaml:1:34: error: backup.at must be a time such as \"03:00\", not \"noon\"",
                         "carrel.yaml:1:46: error: backup.keep must be a whole number from 1 to 1000, not \"0\"");
@@ -296,16 +296,16 @@ class SettingsProblemsTest {
                 """))
                 .containsExactly(
                         "carrel.yaml:2:9: error: cluster.name must have 1 to 40 characters (a-z, 0-9 and -), not \"My Lab\"",
-                        "carrel.yaml:3:8: error: cluster.key refers to a directory that does not exist: nowhere; create the cluster key with carrel init, or copy it from another node",
+                        "carrel.yaml:3:8: error: cluster.key refers to a directory that does not exist: nowhere; create the cluster key with `carrel init`, or copy it from another node",
                         "carrel.yaml:4:3: error: unknown key \"adress\" in cluster; did you mean \"address\"?",
                         "carrel.yaml:5:12: error: cluster.address must be an IP address of this machine that other nodes can reach, such as 192.168.1.7, not \"0.0.0.0\"",
                         "carrel.yaml:6:9: error: cluster.port must be a whole number from 1 to 65535, not \"0\"",
                         "carrel.yaml:7:11: error: cluster.peers must be a host with an optional peer port, such as 192.168.1.7:7443, not \"n2:x\"",
                         "carrel.yaml:7:17: error: cluster.peers must be a host with an optional peer port, such as 192.168.1.7:7443, not \"http://n3\"",
                         "carrel.yaml:7:30: error: cluster.peers must be a host with an optional peer port, such as 192.168.1.7:7443, not \"10.0.0.1:70000\"",
-                        "carrel.yaml:8:9: error: cluster.mdns must be auto, on or off, not \"onn\"; did you mean \"on\"?",
+                        "carrel.yaml:8:9: error: cluster.mdns must be `auto`, `on` or `off`, not \"onn\"; did you mean \"on\"?",
                         "carrel.yaml:9:13: error: cluster.strategy must be one of fewest-sessions, pack, spread, not \"sprad\"; did you mean \"spread\"?",
-                        "carrel.yaml:10:15: error: cluster.web.door must be true or false, not \"on\"",
+                        "carrel.yaml:10:15: error: cluster.web.door must be `true` or `false`, not \"on\"",
                         "carrel.yaml:10:27: error: cluster.web.doors must be a URL of at most 500 characters, such as wss://proxy.example/n3",
                         "carrel.yaml:10:41: error: cluster.web.doors must be a URL of at most 500 characters, such as wss://proxy.example/n3",
                         "carrel.yaml:10:55: error: cluster.web.doors must be a URL of at most 500 characters, such as wss://proxy.example/n3");
@@ -326,7 +326,7 @@ class SettingsProblemsTest {
                 """))
                 .containsExactly(
                         "carrel.yaml:1:9: error: compat must be shinyproxy, not \"shiny-proxy\"; did you mean \"shinyproxy\"?",
-                        "carrel.yaml:3:16: error: faces.default-url must be a URL without ? or #, such as https://www.example.org, not \"www.example.org\"",
+                        "carrel.yaml:3:16: error: faces.default-url must be a URL without `?` or `#`, such as https://www.example.org, not \"www.example.org\"",
                         "carrel.yaml:5:13: error: faces.maat.listen is reachable from other machines and has no authentication; list the allowed addresses in the `from` setting, such as from: [192.168.1.0/24]",
                         "carrel.yaml:6:14: error: faces.maat.process must be a process name without a path, such as rsession, not \"/usr/lib/rstudio/rsession\"",
                         "carrel.yaml:7:25: error: faces.maat.processes-per-user must be a whole number from 1 to 1000, not \"0\"",
@@ -349,7 +349,7 @@ class SettingsProblemsTest {
                         "carrel.yaml:2:7: error: apps must be a section, not a list",
                         "carrel.yaml:3:8: error: drain must be a single value, not a section",
                         "carrel.yaml:4:8: error: hosts must be a list, not a section",
-                        "carrel.yaml:5:11: error: insecure must be true or false, not \"yes\"",
+                        "carrel.yaml:5:11: error: insecure must be `true` or `false`, not \"yes\"",
                         "carrel.yaml:6:16: error: sign-in.file has no value; remove the line to use the default");
     }
 
@@ -549,7 +549,7 @@ class SettingsProblemsTest {
                         "carrel.yaml:3:31: error: apps.b.rserver requires the setting `accounts`, which maps users to system accounts, such as {ada: alovelace}. To map every user to the account with the same name, use {\"*\": \"*\"}",
                         "carrel.yaml:4:80: error: apps.c.accounts contains \"A da\", which is not a valid user name",
                         "carrel.yaml:4:80: error: apps.c.accounts contains \"-r\", which is not a valid system account name",
-                        "carrel.yaml:5:32: error: apps.d.accounts can only be used when rserver is set to the address of a running RStudio Server",
+                        "carrel.yaml:5:32: error: apps.d.accounts can only be used when `rserver` is set to the address of a running RStudio Server",
                         "carrel.yaml:6:41: error: apps.e.rserver can only be used for apps of kind rstudio that are not services",
                         "carrel.yaml:7:31: error: apps.f.rserver must be the path of RStudio Server's socket (its www-socket option) or a loopback port, such as /run/rstudio-server/rserver.sock or 127.0.0.1:8787, not \"127.0.0.1:99999\"");
     }
@@ -558,7 +558,7 @@ class SettingsProblemsTest {
     void a_service_of_pam_is_a_files_name_and_for_who_has_an_account() {
         assertThat(said("sessions: {accounts: {ada: ada}, pam-service: ../su}"))
                 .containsExactly(
-                        "carrel.yaml:1:47: error: sessions.pam-service must be the name of a file in /etc/pam.d, such as carrel, not \"../su\"");
+                        "carrel.yaml:1:47: error: sessions.pam-service must be the name of a file in /etc/pam.d, such as `carrel`, not \"../su\"");
         assertThat(said("sessions: {pam-service: carrel}"))
                 .containsExactly(
                         "carrel.yaml:1:25: error: sessions.pam-service requires the setting `sessions.accounts`, which maps users to system accounts");
@@ -578,12 +578,12 @@ class SettingsProblemsTest {
                         "carrel.yaml:2:32: warning: apps.a.visitors allows anyone to run code on this node without signing in",
                         "carrel.yaml:3:25: error: apps.b.embed cannot be used for a"
                                 + " service; a service controls embedding with its own HTTP headers",
-                        "carrel.yaml:4:28: error: apps.c.visitors must be true, false or"
+                        "carrel.yaml:4:28: error: apps.c.visitors must be `true`, `false` or"
                                 + " a number of concurrent visitors up to 10000, not \"0\"",
                         "carrel.yaml:5:41: error: apps.d.embed must contain site URLs"
                                 + " such as https://www.example.org, not \"www.example.org\"",
                         "carrel.yaml:6:28: error: apps.e.visitors cannot be used for a"
-                                + " service; set anonymous: true to allow access without signing in");
+                                + " service; set `anonymous: true` to allow access without signing in");
     }
 
     @Test
@@ -597,12 +597,12 @@ class SettingsProblemsTest {
                 """))
                 .satisfiesExactly(
                         line -> assertThat(line)
-                                .contains("apps.a.source requires revision to be set to a full commit ID"),
+                                .contains("apps.a.source requires `revision` to be set to a full commit ID"),
                         line -> assertThat(line).contains("apps.b.revision must be a full commit ID"),
                         line -> assertThat(line)
                                 .contains("apps.c.source must be a path, or the URL")
                                 .contains("without a password"),
-                        line -> assertThat(line).contains("apps.d.revision can only be used when source is set"));
+                        line -> assertThat(line).contains("apps.d.revision can only be used when `source` is set"));
     }
 
     @Test
@@ -619,7 +619,7 @@ class SettingsProblemsTest {
                 .containsExactly(
                         "carrel.yaml:2:28: error: apps.a.warm can only be used for the app kinds shiny and"
                                 + " web, because sessions of other kinds cannot start before their user is known",
-                        "carrel.yaml:3:39: error: apps.b.warm cannot be used with files: true, because"
+                        "carrel.yaml:3:39: error: apps.b.warm cannot be used with `files: true`, because"
                                 + " sessions with a home directory cannot start before their user is known",
                         "carrel.yaml:4:39: error: apps.c.warm cannot be used for a"
                                 + " service, because service replicas are not started on demand",
@@ -643,10 +643,10 @@ class SettingsProblemsTest {
                 .containsExactly(
                         "carrel.yaml:2:29: error: apps.a.seats can only be used for the app kinds shiny"
                                 + " and web, because sessions of other kinds cannot be shared between users",
-                        "carrel.yaml:3:40: error: apps.b.seats cannot be used with files: true,"
+                        "carrel.yaml:3:40: error: apps.b.seats cannot be used with `files: true`,"
                                 + " because sessions with a home directory cannot be shared between users",
                         "carrel.yaml:4:27: error: apps.c.seats must be a whole number from 1 to 1000, not \"1001\"",
-                        "carrel.yaml:5:67: error: apps.d.seats cannot be used with {prefix} in the"
+                        "carrel.yaml:5:67: error: apps.d.seats cannot be used with `{prefix}` in the"
                                 + " command, because each user of a shared session has a different URL path",
                         "carrel.yaml:7:69: error: apps.f.seats cannot be used when a volume contains"
                                 + " {user}, because the session would start before its user is known",
@@ -664,11 +664,11 @@ class SettingsProblemsTest {
                   d: {kind: shiny, start: warm}
                 """))
                 .containsExactly(
-                        "carrel.yaml:2:29: error: apps.a.start can be fork only for apps of kind shiny",
-                        "carrel.yaml:3:27: error: apps.b.start cannot be auto with files:"
-                                + " true, because forked sessions cannot use a user's home directory",
+                        "carrel.yaml:2:29: error: apps.a.start can be `fork` only for apps of kind shiny",
+                        "carrel.yaml:3:27: error: apps.b.start cannot be `auto` with `files:"
+                                + " true`, because forked sessions cannot use a user's home directory",
                         "carrel.yaml:4:27: error: apps.c.start cannot be used for a"
                                 + " service, because service replicas are not started on demand",
-                        "carrel.yaml:5:27: error: apps.d.start must be ordinary, auto or fork, not \"warm\"");
+                        "carrel.yaml:5:27: error: apps.d.start must be `ordinary`, `auto` or `fork`, not \"warm\"");
     }
 }

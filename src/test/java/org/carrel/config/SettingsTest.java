@@ -718,12 +718,12 @@ class SettingsTest {
                 """).said())
                 .anyMatch(line -> line.contains("apps.bad.per-node"))
                 .anyMatch(line -> line.contains("apps.bad.port"))
-                .anyMatch(line -> line.contains("apps.bad.grace must be from 1s to 1d, or never"))
+                .anyMatch(line -> line.contains("apps.bad.grace must be from 1s to 1d, or `never`"))
                 .anyMatch(line -> line.contains("apps.bad.allow"))
                 .anyMatch(line -> line.contains("apps.desk.port can only be used for a service"))
-                .anyMatch(line -> line.contains("apps.lone.connections can only be used when port is set"))
-                .anyMatch(line -> line.contains("apps.same.tls-port must be different from port"))
-                .anyMatch(line -> line.contains("apps.bare.client-ca can only be used when tls-port is set"));
+                .anyMatch(line -> line.contains("apps.lone.connections can only be used when `port` is set"))
+                .anyMatch(line -> line.contains("apps.same.tls-port must be different from `port`"))
+                .anyMatch(line -> line.contains("apps.bare.client-ca can only be used when `tls-port` is set"));
     }
 
     @Test

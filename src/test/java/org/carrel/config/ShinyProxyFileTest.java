@@ -173,9 +173,9 @@ class ShinyProxyFileTest {
                         "application.yml:21: WHO was not imported: the app can read the user name from SHINYPROXY_USERNAME",
                         "application.yml:22: Carrel does not create per-user volume directories, so each"
                                 + " directory must already exist and belong to its user. Alternatively, remove the"
-                                + " volume and set files: true to give each user a persistent home directory",
+                                + " volume and set `files: true` to give each user a persistent home directory",
                         "application.yml:22: this volume was not imported: its source must be a"
-                                + " directory on the host, and the only supported placeholder is {user}",
+                                + " directory on the host, and the only supported placeholder is `{user}`",
                         "application.yml:27: the label of was not imported: it contains an expression",
                         "application.yml:29: seats-per-container was not imported: the app has"
                                 + " a per-user volume, so each user needs a separate container",
@@ -677,7 +677,7 @@ class ShinyProxyFileTest {
         assertThat(said(imported))
                 .anyMatch(note -> note.startsWith("5: this user was not imported: an earlier entry"))
                 .anyMatch(note ->
-                        note.startsWith("6: this user was not imported") && note.endsWith("start with a letter or _"))
+                        note.startsWith("6: this user was not imported") && note.endsWith("start with a letter or `_`"))
                 .anyMatch(note -> note.startsWith("9: the app uebung-1 was renamed to uebung-1-2"));
     }
 
@@ -745,7 +745,7 @@ class ShinyProxyFileTest {
     void what_is_no_such_file_says_so() {
         assertThatThrownBy(() -> imported("apps: {}\n"))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("has no proxy section");
+                .hasMessageContaining("has no `proxy` section");
         assertThatThrownBy(() -> imported("proxy: {password: hunter2\n"))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("application.yml:")

@@ -198,20 +198,20 @@ class ShinyServerFileTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+    @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = """
             server {~ listen 3838~ location / {~ site_dir /a;~ }~}      | 2: listen is missing its closing semicolon
             sanitize_errors false~server {~ listen 80;~}                | 1: sanitize_errors is missing its closing semicolon
             run_as shiny~preserve_logs true;~server { }                 | 1: run_as is missing its closing semicolon
-            server {~ listen 80;~ location / {~ site_dir /a;~ }         | 1: the server block has no closing }
+            server {~ listen 80;~ location / {~ site_dir /a;~ }         | 1: the server block has no closing `}`
             server {~ location / {~ site_dir /a~ }~}                    | 3: site_dir is missing its closing semicolon
-            server {~ location / {~ site_dir /a;~ }~}~}                 | 6: unexpected }
+            server {~ location / {~ site_dir /a;~ }~}~}                 | 6: unexpected `}`
             listen 3838;~location / {~ site_dir /a;~}                   | 1: listen is not allowed at the top level
             server {~ listen 80;~ site_dir /a;~}                        | 3: site_dir is not allowed inside server
             server { location / { app_dir "/a;~} }                      | 1: a quoted string starts on this line but has no closing quote
             http {~ server {~ listen 80;~ }~}                           | 2: server is not allowed inside http
-            server {~ listen 80; location / { proxy_pass http://a; }~}  | has no server block with a location for apps
+            server {~ listen 80; location / { proxy_pass http://a; }~}  | has no `server` block with a `location` for apps
             proxy:~  title: Lakes                                       | 1: proxy: is missing its closing semicolon and is not a Shiny Server directive
-            `# only a comment`                                          | has no server block with a location for apps
+            ^# only a comment^                                          | has no `server` block with a `location` for apps
             """)
     void what_cannot_be_read_is_told_with_its_line(String text, String message) {
         assertThatThrownBy(() -> read(text.replace('~', '\n')))

@@ -74,7 +74,7 @@ public record UserLines(Map<UserId, Entry> entries, List<Fault> faults) {
         String[] parts = line.split(":", -1);
         if (parts.length < 2 || parts.length > 3)
             throw new IllegalArgumentException(
-                    "expected name:hash or name:hash:groups, but the number of fields is " + parts.length);
+                    "expected `name:hash` or `name:hash:groups`, but the number of fields is " + parts.length);
         UserId user = new UserId(parts[0].strip());
         Set<String> groups = groups(parts.length == 3 ? parts[2] : "");
         Entry known = before.get(user);

@@ -37,7 +37,7 @@ class UserLinesTest {
                 .anySatisfy(fault -> assertFault(fault, 1, "the password must be hashed"))
                 .anySatisfy(fault -> assertFault(fault, 3, "a user name must match"))
                 .anySatisfy(fault -> assertFault(fault, 4, "ben is already defined on an earlier line"))
-                .anySatisfy(fault -> assertFault(fault, 5, "expected name:hash or name:hash:groups"))
+                .anySatisfy(fault -> assertFault(fault, 5, "expected `name:hash` or `name:hash:groups`"))
                 .anySatisfy(fault -> assertFault(fault, 6, "a group name must match"))
                 .noneSatisfy(fault -> assertThat(fault.what()).contains(HASH));
     }
@@ -52,7 +52,7 @@ class UserLinesTest {
         assertThat(UserLines.parse("x\n".repeat(1_000)).faults())
                 .hasSize(UserLines.MAX_FAULTS)
                 .endsWith(new UserLines.Fault(
-                        100, "expected name:hash or name:hash:groups, but the number of fields is 1"));
+                        100, "expected `name:hash` or `name:hash:groups`, but the number of fields is 1"));
     }
 
     @ParameterizedTest
