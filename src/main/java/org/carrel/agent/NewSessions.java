@@ -123,9 +123,11 @@ final class NewSessions {
             case PlacementCall.Reserve reserve -> reserve(reserve);
             case PlacementCall.Withdraw(var withdraw) -> authority.ask(withdraw);
             case PlacementCall.ForKeyLock other ->
-                throw new IllegalArgumentException("internal error: the agent received a lock request, which agents do not handle: " + other);
+                throw new IllegalArgumentException(
+                        "internal error: the agent received a lock request, which agents do not handle: " + other);
             case PlacementCall.ForQuota other ->
-                throw new IllegalArgumentException("internal error: the agent received a quota request, which agents do not handle: " + other);
+                throw new IllegalArgumentException(
+                        "internal error: the agent received a quota request, which agents do not handle: " + other);
         };
     }
 
@@ -166,9 +168,11 @@ final class NewSessions {
             // a begin of this node has no token, and nobody withdraws it
             case NodeAnswer.Superseded superseded ->
                 throw new IllegalStateException(
-                        "internal error: unexpected response to a start request that has no fencing token: " + superseded);
+                        "internal error: unexpected response to a start request that has no fencing token: "
+                                + superseded);
             case NodeAnswer.Restarted restarted ->
-                throw new IllegalStateException("internal error: unexpected response to a start request that has no epoch: " + restarted);
+                throw new IllegalStateException(
+                        "internal error: unexpected response to a start request that has no epoch: " + restarted);
             case NodeAnswer.Withdrawn withdrawn ->
                 new Begun.Impossible("this request was canceled; start the session again");
             case NodeAnswer.Report report ->

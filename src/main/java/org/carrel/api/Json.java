@@ -99,7 +99,8 @@ public final class Json {
     public static <T> List<T> readItems(byte[] body, Class<T> type) throws IOException {
         Type items = LENIENT.getTypeFactory().constructParametricType(Items.class, type);
         Items<T> value = LENIENT.readValue(body, LENIENT.constructType(items));
-        if (value == null) throw new IOException("expected a JSON list of " + type.getSimpleName() + " values, but received `null`");
+        if (value == null)
+            throw new IOException("expected a JSON list of " + type.getSimpleName() + " values, but received `null`");
         return value.items();
     }
 

@@ -19,7 +19,8 @@ public final class StateFile {
     public static byte[] read(Path file) throws IOException {
         Set<PosixFilePermission> mode = Files.getPosixFilePermissions(file);
         if (!OURS_ALONE.containsAll(mode))
-            throw new IOException(file + " is readable by other users (" + PosixFilePermissions.toString(mode) + "); run `chmod 600` on the file, or delete the file if its contents may have been exposed");
+            throw new IOException(file + " is readable by other users (" + PosixFilePermissions.toString(mode)
+                    + "); run `chmod 600` on the file, or delete the file if its contents may have been exposed");
         return Files.readAllBytes(file);
     }
 }

@@ -29,7 +29,8 @@ import picocli.CommandLine.Parameters;
             "Back up the whole cluster to one encrypted file.",
             "The backup contains the settings, keys, users, tokens, apps, usage ledger and home"
                     + " directories of all nodes. The cluster can stay in use during the backup.",
-            "Restore a backup with `carrel restore`, or decrypt the" + " file with the `age` tool (age-encryption.org).",
+            "Restore a backup with `carrel restore`, or decrypt the"
+                    + " file with the `age` tool (age-encryption.org).",
             "Run this command on a node, as root or as the user that Carrel runs as. If the"
                     + " command writes the file but exits with code 5, the backup is usable but"
                     + " incomplete. The missing nodes or parts are listed on standard error."

@@ -122,7 +122,8 @@ final class ForgetCommand implements Callable<Integer> {
         else
             environment
                     .out()
-                    .println("Node " + Formatting.clean(node.name()) + " is no longer revoked. Restart Carrel on that node so that it rejoins the cluster.");
+                    .println("Node " + Formatting.clean(node.name())
+                            + " is no longer revoked. Restart Carrel on that node so that it rejoins the cluster.");
     }
 
     private void list(List<ShutOutInfo> out) {

@@ -37,7 +37,9 @@ final class InviteCommand implements Callable<Integer> {
             names = "--roles",
             split = ",",
             paramLabel = "ROLES",
-            description = "Roles that the new node may have: `agent` (runs sessions)," + " `gateway` (serves users), or `agent,gateway` (the default). A" + " node with only the `agent` role cannot act on behalf of users.")
+            description = "Roles that the new node may have: `agent` (runs sessions),"
+                    + " `gateway` (serves users), or `agent,gateway` (the default). A"
+                    + " node with only the `agent` role cannot act on behalf of users.")
     List<String> roles = List.of();
 
     InviteCommand(CommandEnvironment environment) {

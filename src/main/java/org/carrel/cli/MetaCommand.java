@@ -45,7 +45,8 @@ final class MetaCommand implements Callable<Integer> {
             index = "1..*",
             arity = "0..*",
             paramLabel = "KEY=VALUE",
-            description = "Entries to set. A key has 1 to 64 characters (`a-z 0-9" + " . _ -`), and a value has up to 256 characters.")
+            description = "Entries to set. A key has 1 to 64 characters (`a-z 0-9"
+                    + " . _ -`), and a value has up to 256 characters.")
     List<String> entries = new ArrayList<>();
 
     @Option(names = "--remove", paramLabel = "KEY", description = "Remove the entry with this key. Can be repeated.")

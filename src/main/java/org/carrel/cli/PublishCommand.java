@@ -59,7 +59,8 @@ final class PublishCommand implements Callable<Integer> {
     @Option(
             names = "--name",
             paramLabel = "NAME",
-            description = "Name of the app (default: the directory name). If you already have an" + " app with this name, a new version of that app is published.")
+            description = "Name of the app (default: the directory name). If you already have an"
+                    + " app with this name, a new version of that app is published.")
     Optional<String> name = Optional.empty();
 
     @Option(
@@ -220,7 +221,8 @@ final class PublishCommand implements Callable<Integer> {
         else if (PublishedCommand.isOwnersOnly(now.permissions()))
             say(
                     environment.err(),
-                    "Only the app's owners can open the app. To give" + " another user access, run: carrel published allow " + now.app() + " USER");
+                    "Only the app's owners can open the app. To give"
+                            + " another user access, run: carrel published allow " + now.app() + " USER");
         if (server.json)
             environment
                     .out()

@@ -48,7 +48,8 @@ final class TokenCommand implements Callable<Integer> {
             names = "--scope",
             paramLabel = "SCOPE",
             split = ",",
-            description = "Scope of the token: `use`, `publish`, `admin`, `metrics`," + " `nodes` or `pool` (default: `use`). Can be repeated.")
+            description = "Scope of the token: `use`, `publish`, `admin`, `metrics`,"
+                    + " `nodes` or `pool` (default: `use`). Can be repeated.")
     List<String> scopes = List.of();
 
     @Option(

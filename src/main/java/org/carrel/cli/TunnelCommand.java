@@ -76,7 +76,8 @@ final class TunnelCommand implements Callable<Integer> {
     @Option(
             names = "--proxy",
             paramLabel = "URL",
-            description = "HTTP proxy, as `http://[user:password@]host:port`, or `none` to connect" + " directly (default: taken from the variables `https_proxy` and `no_proxy`).")
+            description = "HTTP proxy, as `http://[user:password@]host:port`, or `none` to connect"
+                    + " directly (default: taken from the variables `https_proxy` and `no_proxy`).")
     Optional<String> proxy = Optional.empty();
 
     TunnelCommand(CommandEnvironment environment) {

@@ -74,7 +74,8 @@ final class UserCommand implements Runnable {
         if (!user.matches("[a-z_][a-z0-9_.@-]{0,63}"))
             throw new Failure(
                     Exit.USAGE,
-                    "\"" + Formatting.clean(user) + "\" is not a valid user name. Use 1 to 64 characters" + " (`a-z 0-9 _ . @ -`), starting with a letter.");
+                    "\"" + Formatting.clean(user) + "\" is not a valid user name. Use 1 to 64 characters"
+                            + " (`a-z 0-9 _ . @ -`), starting with a letter.");
         return ApiWords.USERS + "/" + user;
     }
 

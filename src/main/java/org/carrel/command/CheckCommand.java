@@ -41,7 +41,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "check",
-        description = "Check the settings without starting Carrel. The exit" + " status is 1 if the settings contain an error.",
+        description = "Check the settings without starting Carrel. The exit"
+                + " status is 1 if the settings contain an error.",
         footer = {"", "Example:", "  carrel check /etc/carrel/carrel.yaml"})
 public final class CheckCommand implements Callable<Integer> {
     @Parameters(

@@ -69,7 +69,8 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--password",
             paramLabel = "P",
-            description = "Password for all demo accounts. Use `-` to read the password from" + " standard input (default: four random words, which the demo prints).")
+            description = "Password for all demo accounts. Use `-` to read the password from"
+                    + " standard input (default: four random words, which the demo prints).")
     private @Nullable String password;
 
     @Option(

@@ -90,7 +90,8 @@ public final class RestoreCommand implements Callable<Integer> {
             also.add(new NodeName(
                     find(Optional.of(other), archive.manifest().nodes()).name()));
         NodeRestore.mustBeIdle(node);
-        String question = "Restore node " + node.name() + " on this machine from the backup of " + archive.manifest().made() + "? [y/N] ";
+        String question = "Restore node " + node.name() + " on this machine from the backup of "
+                + archive.manifest().made() + "? [y/N] ";
         if (!yes && !(environment.terminal() && isYes(environment, question)))
             throw new IOException("nothing was restored because the restore was not"
                     + " confirmed; use --yes to skip the confirmation");

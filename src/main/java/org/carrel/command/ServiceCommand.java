@@ -158,7 +158,8 @@ public final class ServiceCommand implements Runnable {
     @Command(
             name = "uninstall",
             mixinStandardHelpOptions = true,
-            description = "Remove the service file created by `carrel service" + " install`. This command does not stop Carrel.",
+            description = "Remove the service file created by `carrel service"
+                    + " install`. This command does not stop Carrel.",
             footer = {"", "Example:", "  sudo carrel service uninstall"})
     static final class Uninstall implements Callable<Integer> {
         @Mixin

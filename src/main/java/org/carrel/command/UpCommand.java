@@ -45,7 +45,8 @@ public final class UpCommand implements Callable<Integer> {
     @Option(
             names = "--roles",
             paramLabel = "ROLES",
-            description = "Roles of this node: `agent` (runs sessions), `gateway`" + " (serves users), or `agent,gateway` (the default).")
+            description = "Roles of this node: `agent` (runs sessions), `gateway`"
+                    + " (serves users), or `agent,gateway` (the default).")
     private @Nullable String roles;
 
     @Option(

@@ -298,7 +298,8 @@ final class AppReader {
         if (most.orElse(0) == 0) return Optional.empty();
         if (section.flag("service") || section.has("per-node"))
             section.error(
-                    "visitors", "cannot be used for a service; set `anonymous: true` to allow access without signing in");
+                    "visitors",
+                    "cannot be used for a service; set `anonymous: true` to allow access without signing in");
         kind.filter(it -> kinds.has(it, KindTrait.NEEDS_ACCOUNT))
                 .ifPresent(it -> section.error(
                         "visitors", "cannot be used for apps of kind " + it + ", which require users to sign in"));
@@ -352,7 +353,8 @@ final class AppReader {
         else if (section.has("files") && section.flag("files"))
             section.error(
                     "start",
-                    "cannot be `" + start.word() + "` with `files: true`, because forked sessions cannot use a user's home directory");
+                    "cannot be `" + start.word()
+                            + "` with `files: true`, because forked sessions cannot use a user's home directory");
         return start;
     }
 
@@ -395,7 +397,8 @@ final class AppReader {
             for (String key : List.of("install", "anonymous", "host", "trusted", "port"))
                 if (section.has(key)) section.error(key, "can only be used for a service (`service: true`)");
         if (!section.has("port"))
-            for (String key : FRONT_KEYS) if (section.has(key)) section.error(key, "can only be used when `port` is set");
+            for (String key : FRONT_KEYS)
+                if (section.has(key)) section.error(key, "can only be used when `port` is set");
         Optional<FrontRules> front = section.has("port") ? Optional.of(front(section, base)) : Optional.empty();
         return service ? Optional.of(new Service(install, anonymous, own, trusted, perNode, front)) : Optional.empty();
     }
@@ -455,7 +458,8 @@ final class AppReader {
         if (section.has("idle-warning") && after.isPresent() && warning.compareTo(after.get()) >= 0)
             section.error(
                     "idle-warning",
-                    "must be shorter than `idle` (" + Quantities.words(after.get()) + "), not \"" + Quantities.words(warning) + "\"");
+                    "must be shorter than `idle` (" + Quantities.words(after.get()) + "), not \""
+                            + Quantities.words(warning) + "\"");
         return new IdlePolicy(
                 after, warning, section.durationOrNever("max-life", Optional.empty()), !section.has("idle"));
     }
@@ -465,7 +469,8 @@ final class AppReader {
         Duration window = Quantities.duration(word);
         if (window.compareTo(App.LEAST_RESUME_WINDOW) < 0 || window.compareTo(App.MOST_RESUME_WINDOW) > 0)
             throw new InvalidValueException(
-                    "must be from " + Quantities.words(App.LEAST_RESUME_WINDOW) + " to " + Quantities.words(App.MOST_RESUME_WINDOW) + ", or `never`",
+                    "must be from " + Quantities.words(App.LEAST_RESUME_WINDOW) + " to "
+                            + Quantities.words(App.MOST_RESUME_WINDOW) + ", or `never`",
                     word);
         return Optional.of(window);
     }
@@ -475,7 +480,8 @@ final class AppReader {
         Duration grace = Quantities.duration(word);
         if (grace.compareTo(FrontRules.LEAST_GRACE) < 0 || grace.compareTo(FrontRules.MOST_GRACE) > 0)
             throw new InvalidValueException(
-                    "must be from " + Quantities.words(FrontRules.LEAST_GRACE) + " to " + Quantities.words(FrontRules.MOST_GRACE) + ", or `never`",
+                    "must be from " + Quantities.words(FrontRules.LEAST_GRACE) + " to "
+                            + Quantities.words(FrontRules.MOST_GRACE) + ", or `never`",
                     word);
         return Optional.of(grace);
     }
@@ -524,7 +530,8 @@ final class AppReader {
     static UserId user(String text) {
         if (!UserId.isWellFormed(text))
             throw new InvalidValueException(
-                    "must contain user names of 1 to 64 characters (a-z, 0-9 and `_ . @ -`); each" + " name must start with a letter or `_` and must not be a reserved name",
+                    "must contain user names of 1 to 64 characters (a-z, 0-9 and `_ . @ -`); each"
+                            + " name must start with a letter or `_` and must not be a reserved name",
                     text);
         return new UserId(text);
     }

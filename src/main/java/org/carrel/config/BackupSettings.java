@@ -25,7 +25,8 @@ public record BackupSettings(Path to, String recipient, LocalTime at, Duration e
             if (!section.has(key))
                 section.error(
                         key,
-                        "is missing; backups require a target directory (`to`)" + " and a public key for encryption (`recipient`)");
+                        "is missing; backups require a target directory (`to`)"
+                                + " and a public key for encryption (`recipient`)");
         LocalTime at = section.value("at", BackupSettings::time).orElse(USUAL_TIME);
         Duration every = section.duration("every", Duration.ofHours(1), Duration.ofDays(31), Duration.ofDays(1));
         int keep = section.number("keep", 1, 1000, USUAL_KEEP);

@@ -108,7 +108,8 @@ public final class Check {
                             .isPresent())
                         more.error(
                                 SourcePosition.of(configuration.name()),
-                                "apps." + app.id() + ".tls-port requires a certificate; add `tls: {certificate: …, key: …}`");
+                                "apps." + app.id()
+                                        + ".tls-port requires a certificate; add `tls: {certificate: …, key: …}`");
             for (App app : apps)
                 looks.obstacle(app)
                         .filter(why -> app.source().isEmpty()) // its files aren't here yet

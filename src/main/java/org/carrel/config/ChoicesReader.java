@@ -64,7 +64,8 @@ final class ChoicesReader {
         else if (!options.getFirst().audience().equals(Audience.EVERYBODY))
             section.error(
                     "options",
-                    "must start with an option that has no `users` or `groups`" + " setting, because the first option is the default");
+                    "must start with an option that has no `users` or `groups`"
+                            + " setting, because the first option is the default");
         else return Optional.of(new Choice(name, title, options));
         return Optional.empty();
     }

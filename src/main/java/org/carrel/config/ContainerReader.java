@@ -81,7 +81,9 @@ final class ContainerReader {
                 .findFirst();
         wrong.ifPresent(name -> section.error(
                 "labels",
-                "contains the invalid label \"" + SettingsTree.shown(name) + "\"; names cannot contain spaces or `=`, values must be a single line, and " + Container.OUR_LABELS + " is reserved for Carrel"));
+                "contains the invalid label \"" + SettingsTree.shown(name)
+                        + "\"; names cannot contain spaces or `=`, values must be a single line, and "
+                        + Container.OUR_LABELS + " is reserved for Carrel"));
         return tooMany || wrong.isPresent() ? Optional.empty() : Optional.of(labels);
     }
 

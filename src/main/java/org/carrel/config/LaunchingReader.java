@@ -38,7 +38,8 @@ final class LaunchingReader {
             if (command.stream().anyMatch(word -> word.contains(PREFIX)))
                 section.error(
                         "seats",
-                        "cannot be used with `{prefix}` in the command, because each" + " user of a shared session has a different URL path");
+                        "cannot be used with `{prefix}` in the command, because each"
+                                + " user of a shared session has a different URL path");
         }
         return warm.map(launching::with).orElse(launching).withSeats(seats);
     }

@@ -23,7 +23,8 @@ public record NotifySettings(Optional<URI> webhook, List<MailAddress> mail) {
         if (!mail.isEmpty() && !canSendMail)
             section.error(
                     "mail",
-                    "requires a mail server; add `mail: {server:" + " smtp://mail.lab.example, from: carrel@lab.example}`");
+                    "requires a mail server; add `mail: {server:"
+                            + " smtp://mail.lab.example, from: carrel@lab.example}`");
         section.done();
         return new NotifySettings(webhook, mail);
     }

@@ -81,7 +81,9 @@ final class PoolReader {
             if (agent.isEmpty() && (key.equals("stopped") ? stopped : minFree) > 0)
                 section.error(
                         key,
-                        "requires the Carrel agent, which assigns each machine to a single" + " user; set `agent: 8786` and use an image with Carrel in /opt/carrel." + " Without the agent, machines can only be launched on demand");
+                        "requires the Carrel agent, which assigns each machine to a single"
+                                + " user; set `agent: 8786` and use an image with Carrel in /opt/carrel."
+                                + " Without the agent, machines can only be launched on demand");
         if (minFree > max)
             section.error("min-free", "must be at most the value of `max` (" + max + "), not " + minFree);
         for (String key : List.of("image", "type"))
@@ -157,7 +159,9 @@ final class PoolReader {
             if (key.length() > 128 || value.length() > 256 || key.startsWith("aws:") || key.startsWith("carrel:"))
                 section.error(
                         "tags",
-                        "contains the invalid tag \"" + SettingsTree.shown(key) + "\"; names can have up to 128 characters and cannot start with" + " `aws:` or `carrel:`, and values can have up to 256 characters");
+                        "contains the invalid tag \"" + SettingsTree.shown(key)
+                                + "\"; names can have up to 128 characters and cannot start with"
+                                + " `aws:` or `carrel:`, and values can have up to 256 characters");
         });
         return tags;
     }
@@ -183,7 +187,8 @@ final class PoolReader {
         if (hasAgent && !(text.contains("{token}") && text.contains("{key}")))
             section.error(
                     "user-data",
-                    "must pass `{token}` and `{key}` to the Carrel agent" + " on the machine; see `carrel inside --help`");
+                    "must pass `{token}` and `{key}` to the Carrel agent"
+                            + " on the machine; see `carrel inside --help`");
         return text;
     }
 

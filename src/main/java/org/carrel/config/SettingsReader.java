@@ -221,7 +221,8 @@ final class SettingsReader {
         if (node.isEmptied("roles"))
             node.warning(
                     "roles",
-                    "is empty, so this node has both roles, `agent` and `gateway`;" + " for a node that only runs sessions, set it to `agent`");
+                    "is empty, so this node has both roles, `agent` and `gateway`;"
+                            + " for a node that only runs sessions, set it to `agent`");
         Set<Role> roles = node.list("roles", SettingsReader::role)
                 .filter(some -> !some.isEmpty())
                 .<Set<Role>>map(EnumSet::copyOf)
@@ -270,7 +271,8 @@ final class SettingsReader {
         if (!keyComes && section.has("key") && Files.notExists(cluster.key()))
             section.error(
                     "key",
-                    "refers to a directory that does not exist: " + cluster.key() + "; create the cluster key with `carrel init`, or copy it from another node");
+                    "refers to a directory that does not exist: " + cluster.key()
+                            + "; create the cluster key with `carrel init`, or copy it from another node");
         section.done();
         return cluster;
     }
@@ -309,7 +311,8 @@ final class SettingsReader {
             case "auto" -> ClusterSettings.Mdns.AUTO;
             case "on" -> ClusterSettings.Mdns.ON;
             case "off" -> ClusterSettings.Mdns.OFF;
-            default -> throw new InvalidValueException("must be `auto`, `on` or `off`", text, List.of("auto", "on", "off"));
+            default ->
+                throw new InvalidValueException("must be `auto`, `on` or `off`", text, List.of("auto", "on", "off"));
         };
     }
 
@@ -398,7 +401,9 @@ final class SettingsReader {
         if (proxies.isEmpty())
             top.error(
                     "listen",
-                    "is reachable from other machines over plain HTTP, so passwords would be sent unencrypted." + " Add `tls: {certificate: FILE, key: FILE}`, or listen on 127.0.0.1 behind a TLS proxy" + " that is listed in `trusted-proxies`, or accept the risk with `insecure: true`");
+                    "is reachable from other machines over plain HTTP, so passwords would be sent unencrypted."
+                            + " Add `tls: {certificate: FILE, key: FILE}`, or listen on 127.0.0.1 behind a TLS proxy"
+                            + " that is listed in `trusted-proxies`, or accept the risk with `insecure: true`");
         else
             top.warning(
                     "listen",

@@ -42,7 +42,7 @@ final class ShinyProxyApps {
     private static final long LEAST_MEMORY = 16L << 20;
 
     private static final String REGISTRY =
-            "was not imported: run `docker login`, and set" + " node.docker.login to the file that this command writes";
+            "was not imported: run `docker login`, and set node.docker.login to the file that this command writes";
     private static final String PERSONAL =
             "was not imported: the app has a per-user volume, so each user needs a separate container";
     private static final String NOT_NEEDED = "";
@@ -50,7 +50,8 @@ final class ShinyProxyApps {
     private static final Map<String, String> ADVICE = Map.ofEntries(
             Map.entry(
                     "logo-url",
-                    "was not imported: put the image in the `logos` directory next to the new" + " settings file and name the image after the app, such as 01_hello.png"),
+                    "was not imported: put the image in the `logos` directory next to the new"
+                            + " settings file and name the image after the app, such as 01_hello.png"),
             Map.entry("logo-width", NOT_NEEDED),
             Map.entry("logo-height", NOT_NEEDED),
             Map.entry("logo-style", NOT_NEEDED),
@@ -254,7 +255,9 @@ final class ShinyProxyApps {
         if (spec.take("target-path").isPresent())
             notes.add(
                     target,
-                    "`target-path` was not imported: the app receives request paths that start at /, with the" + " public prefix in the X-Forwarded-Prefix header. Apps that do not support this header," + " such as Jupyter, need a separate host name for each session (sessions.domain)");
+                    "`target-path` was not imported: the app receives request paths that start at /, with the"
+                            + " public prefix in the X-Forwarded-Prefix header. Apps that do not support this header,"
+                            + " such as Jupyter, need a separate host name for each session (sessions.domain)");
         return volumes.stream().anyMatch(volume -> volume.contains("{user}"));
     }
 
@@ -285,11 +288,14 @@ final class ShinyProxyApps {
             else
                 notes.add(
                         text.where(),
-                        "this volume was not imported: its source must be a directory on" + " the host, and the only supported placeholder is `{user}`");
+                        "this volume was not imported: its source must be a directory on"
+                                + " the host, and the only supported placeholder is `{user}`");
             if (isVolume(volume) && volume.contains("{user}"))
                 notes.add(
                         text.where(),
-                        "Carrel does not create per-user volume directories, so each directory must" + " already exist and belong to its user. Alternatively, remove the volume and" + " set `files: true` to give each user a persistent home directory");
+                        "Carrel does not create per-user volume directories, so each directory must"
+                                + " already exist and belong to its user. Alternatively, remove the volume and"
+                                + " set `files: true` to give each user a persistent home directory");
         }
         return volumes;
     }

@@ -57,7 +57,8 @@ public final class ShinyProxyFile {
             Map.entry("my-apps-mode", NO_LOOKS),
             Map.entry("hide-navbar", "is not supported, but users can collapse the toolbar on a session's page"),
             Map.entry(
-                    "notification-message", "was not imported: use the `notices` setting to show a message to all users"),
+                    "notification-message",
+                    "was not imported: use the `notices` setting to show a message to all users"),
             Map.entry("ldap", OTHER_SIGN_IN),
             Map.entry("openid", OTHER_SIGN_IN),
             Map.entry("saml", OTHER_SIGN_IN),
@@ -69,7 +70,8 @@ public final class ShinyProxyFile {
             Map.entry("container-log-path", "is not needed: use `carrel logs` to view a session's output"),
             Map.entry(
                     "usage-stats-url",
-                    "was not imported: Carrel records usage in its ledger (see `carrel" + " ledger`); set ledger.database to store the ledger in PostgreSQL"),
+                    "was not imported: Carrel records usage in its ledger (see `carrel"
+                            + " ledger`); set ledger.database to store the ledger in PostgreSQL"),
             Map.entry(
                     "stop-proxies-on-shutdown",
                     "is not supported: sessions keep running when Carrel stops or restarts"),
@@ -98,7 +100,8 @@ public final class ShinyProxyFile {
     private static final Map<String, String> SERVER = Map.of(
             "servlet", "was not imported: the portal is always served at /, not under a subpath",
             "ssl",
-                    "was not imported: the `tls` setting requires the certificate and key as" + " PEM files; export them with `openssl pkcs12 -in KEYSTORE -nodes`",
+                    "was not imported: the `tls` setting requires the certificate and key as"
+                            + " PEM files; export them with `openssl pkcs12 -in KEYSTORE -nodes`",
             "frame-options",
                     "was not imported: use each app's `embed` setting to list the sites that can embed the app",
             "compression", "");
@@ -209,7 +212,9 @@ public final class ShinyProxyFile {
         if (behind && everywhere)
             notes.add(
                     port,
-                    "only a reverse proxy on this machine can now reach the portal; if" + " your proxy runs on another machine or in a container, add its" + " address to `trusted-proxies` and set `listen: 0.0.0.0:8080`");
+                    "only a reverse proxy on this machine can now reach the portal; if"
+                            + " your proxy runs on another machine or in a container, add its"
+                            + " address to `trusted-proxies` and set `listen: 0.0.0.0:8080`");
         else if (everywhere)
             notes.add(
                     port,
@@ -245,7 +250,8 @@ public final class ShinyProxyFile {
         Optional<String> engine = proxy.text("container-backend").filter(word -> !word.equals("docker"));
         engine.ifPresent(word -> notes.add(
                 backend,
-                SettingsTree.shown(word) + " is not used: each node runs containers with its own Docker" + " Engine; add nodes to the cluster with `carrel invite`"));
+                SettingsTree.shown(word) + " is not used: each node runs containers with its own Docker"
+                        + " Engine; add nodes to the cluster with `carrel invite`"));
         if (signIn.equals(BY_NOBODY))
             notes.add(
                     signInAt,
@@ -299,7 +305,8 @@ public final class ShinyProxyFile {
                         "this user was not imported: "
                                 + (password.isEmpty()
                                         ? "the password is missing"
-                                        : "user names must have 1 to 64 characters (a-z, 0-9" + " and _ . @ -) and start with a letter or `_`"));
+                                        : "user names must have 1 to 64 characters (a-z, 0-9"
+                                                + " and _ . @ -) and start with a letter or `_`"));
             else if (!names.add(name))
                 notes.add(
                         where,

@@ -115,7 +115,8 @@ final class ShinyProxySignIn {
                 && said.text("starttls").isEmpty())
             notes.add(
                     where,
-                    "ShinyProxy sent passwords to the LDAP server unencrypted, but Carrel uses StartTLS;" + " if the server does not support StartTLS, use ldaps:// or set `insecure: true`");
+                    "ShinyProxy sent passwords to the LDAP server unencrypted, but Carrel uses StartTLS;"
+                            + " if the server does not support StartTLS, use ldaps:// or set `insecure: true`");
     }
 
     private static String below(Optional<String> place, String base) {

@@ -14,7 +14,8 @@ final class ShinyServerAdvice {
     static final String NO_LIST = "apps have new URLs (/app/NAME), and anonymous visitors do not see a list of"
             + " apps; share the new links, or redirect the old URLs in a reverse proxy";
     static final String FRAMES = "other sites can embed an app only if they are listed in the app's `embed` setting";
-    static final String ERRORS = "users now see an app's full R error messages; to hide them as" + " before, set `options(shiny.sanitize.errors = TRUE)` in the app";
+    static final String ERRORS = "users now see an app's full R error messages; to hide them as"
+            + " before, set `options(shiny.sanitize.errors = TRUE)` in the app";
 
     private static final String LOGS = "was not imported: use `carrel logs` to view a session's output";
     private static final String SOCKJS = "is not supported: pages always connect to their app with WebSockets";
@@ -60,7 +61,8 @@ final class ShinyServerAdvice {
             Map.entry("redirect", "was not imported: set up the redirect in a reverse proxy"),
             Map.entry(
                     "app_idle_timeout",
-                    "was not imported: the R process stops one minute after the last visitor" + " leaves; to keep a process ready, set `warm: {min-free: 1}` for the app"),
+                    "was not imported: the R process stops one minute after the last visitor"
+                            + " leaves; to keep a process ready, set `warm: {min-free: 1}` for the app"),
             Map.entry("http_keepalive_timeout", "was not imported: use limits.keep-alive instead"),
             Map.entry("sockjs_heartbeat_delay", SOCKJS),
             Map.entry("sockjs_disconnect_delay", SOCKJS),
@@ -72,7 +74,8 @@ final class ShinyServerAdvice {
                     "bookmark_state_dir", "was not imported: bookmarks saved by Shiny Server are not moved to Carrel"),
             Map.entry(
                     "allow_app_override",
-                    "is not supported: Carrel does not read" + " .shiny_app.conf; put those settings in the `apps` section"),
+                    "is not supported: Carrel does not read"
+                            + " .shiny_app.conf; put those settings in the `apps` section"),
             Map.entry("python", "was not imported: specify the Python interpreter in the app's `command` setting"),
             Map.entry(
                     "utilization_scheduler",
@@ -80,7 +83,8 @@ final class ShinyServerAdvice {
                             + " when all running R processes have reached their user limit"),
             Map.entry(
                     "ssl",
-                    "was not imported: set `tls: {certificate: FILE, key:" + " FILE}` with PEM files, and set `listen: 0.0.0.0:443`"),
+                    "was not imported: set `tls: {certificate: FILE, key:"
+                            + " FILE}` with PEM files, and set `listen: 0.0.0.0:443`"),
             Map.entry("admin", "is not needed: administrators can see all sessions in the portal"),
             Map.entry("directory_index", NO_LIST),
             Map.entry("sanitize_errors", ERRORS));

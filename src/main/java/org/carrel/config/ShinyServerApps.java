@@ -97,11 +97,13 @@ final class ShinyServerApps {
         for (Path left : site.left())
             note(
                     said,
-                    left + " was not scanned, because it is not readable or is nested" + " too deeply; add its apps to the `apps` section");
+                    left + " was not scanned, because it is not readable or is nested"
+                            + " too deeply; add its apps to the `apps` section");
         note(
                 said,
                 (site.apps().isEmpty() ? root + " contains no apps yet; apps" : "apps")
-                        + " that you add to this `site_dir` later need their own entry in the `apps`" + " section; use a reverse proxy to serve static files such as index.html");
+                        + " that you add to this `site_dir` later need their own entry in the `apps`"
+                        + " section; use a reverse proxy to serve static files such as index.html");
         for (Path app : site.apps()) {
             String below = root.relativize(app).toString();
             String address =
@@ -138,12 +140,15 @@ final class ShinyServerApps {
         if (written.size() == SettingsReader.APPS_MOST)
             return Optional.of("Carrel supports at most " + SettingsReader.APPS_MOST + " apps");
         if (id.isEmpty())
-            return Optional.of("an app name must contain letters or digits; add the" + " app to the `apps` section under a valid name");
+            return Optional.of("an app name must contain letters or digits; add the"
+                    + " app to the `apps` section under a valid name");
         return switch (ShinyServerSite.programIn(path)) {
             case PYTHON ->
-                Optional.of("it is a Shiny for Python app; add it with `kind: web` and" + " `command: [shiny, run, --port, \"{port}\", app.py]`");
+                Optional.of("it is a Shiny for Python app; add it with `kind: web` and"
+                        + " `command: [shiny, run, --port, \"{port}\", app.py]`");
             case QUARTO ->
-                Optional.of("it is a Quarto document; add it with `kind: web` and `command:" + " [quarto, serve, FILE.qmd, --port, \"{port}\", --no-browser]`");
+                Optional.of("it is a Quarto document; add it with `kind: web` and `command:"
+                        + " [quarto, serve, FILE.qmd, --port, \"{port}\", --no-browser]`");
             case SHINY, NONE -> Optional.empty();
         };
     }
@@ -217,7 +222,8 @@ final class ShinyServerApps {
                             all::add,
                             () -> note(
                                     said.get(),
-                                    SettingsTree.shown(word) + " was not imported: names must have 1 to 64 characters" + " (letters, digits and _ . @ -) and start with a letter or `_`"));
+                                    SettingsTree.shown(word) + " was not imported: names must have 1 to 64 characters"
+                                            + " (letters, digits and _ . @ -) and start with a letter or `_`"));
         return all;
     }
 

@@ -59,7 +59,9 @@ public final class ShinyServerFile {
             if (!places.contains(section))
                 throw new Unreadable(
                         said.line(),
-                        said.name() + " is not allowed " + (section.isEmpty() ? "at the top level" : "inside " + SettingsTree.shown(section)) + "; check for a missing `{` or `}` above this line");
+                        said.name() + " is not allowed "
+                                + (section.isEmpty() ? "at the top level" : "inside " + SettingsTree.shown(section))
+                                + "; check for a missing `{` or `}` above this line");
             requirePlaces(said.inner(), said.name());
         }
     }
@@ -67,7 +69,8 @@ public final class ShinyServerFile {
     private ImportResult read(List<Directive> all) throws IOException {
         List<Directive> servers = all.stream().filter(it -> it.is("server")).toList();
         if (!holdContents(servers))
-            throw new IOException(named + " has no `server` block with a `location` for apps;" + " check that it is Shiny Server's shiny-server.conf");
+            throw new IOException(named + " has no `server` block with a `location` for apps;"
+                    + " check that it is Shiny Server's shiny-server.conf");
         tell(all);
         ShinyServerScope file = new ShinyServerScope(new Directive("", List.of(), 1, all), Optional.empty());
         ShinyServerApps apps = new ShinyServerApps(named, notes);

@@ -97,7 +97,8 @@ public record Preface(
             Long waited) {
         Preface preface() {
             if (session == null || user == null || kind == null)
-                throw new IllegalArgumentException("the stream header is missing a required field (session, user or kind)");
+                throw new IllegalArgumentException(
+                        "the stream header is missing a required field (session, user or kind)");
             return new Preface(
                     new SessionId(session),
                     Owner.parse(user),

@@ -257,7 +257,9 @@ final class WebSocketBytes extends ChannelDuplexHandler implements StreamBytes.O
     @Override
     public Future<?> endOutput() {
         ChannelHandlerContext context = at;
-        if (context == null) throw new IllegalStateException("internal error: the WebSocket handler has not been added to a channel pipeline");
+        if (context == null)
+            throw new IllegalStateException(
+                    "internal error: the WebSocket handler has not been added to a channel pipeline");
         ChannelPromise said = context.newPromise();
         sayClose(context, NORMAL, said);
         return said;

@@ -113,7 +113,8 @@ final class BarFilter {
             loop.response.parse(answerHead, answerHead.length);
             return loop.response;
         } catch (BadMessageException impossible) {
-            throw new IllegalStateException("internal error: could not parse request headers that were accepted earlier", impossible);
+            throw new IllegalStateException(
+                    "internal error: could not parse request headers that were accepted earlier", impossible);
         }
     }
 }

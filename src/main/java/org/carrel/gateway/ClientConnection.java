@@ -210,7 +210,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
             kept = again;
             return again;
         } catch (BadMessageException impossible) {
-            throw new IllegalStateException("internal error: could not parse request headers that were accepted earlier", impossible);
+            throw new IllegalStateException(
+                    "internal error: could not parse request headers that were accepted earlier", impossible);
         }
     }
 

@@ -143,7 +143,8 @@ final class ClientStream implements Client, ServerStream.Listener, StreamGate.En
             kept = again;
             return again;
         } catch (BadMessageException impossible) {
-            throw new IllegalStateException("internal error: could not parse request headers that were accepted earlier", impossible);
+            throw new IllegalStateException(
+                    "internal error: could not parse request headers that were accepted earlier", impossible);
         }
     }
 

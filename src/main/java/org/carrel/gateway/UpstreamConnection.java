@@ -88,7 +88,8 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
     }
 
     Channel channel() {
-        if (channel == null) throw new IllegalStateException("internal error: the connection to the session is not open yet");
+        if (channel == null)
+            throw new IllegalStateException("internal error: the connection to the session is not open yet");
         return channel;
     }
 

@@ -42,7 +42,9 @@ final class SignOnTrial {
         try {
             SocketHttp.Reply events = ask(server, "POST", "/events/get_events", headers, question, AT_ONCE);
             return events.status() == 200 && UNAUTHORIZED.matcher(events.body()).find()
-                    ? Optional.of("RStudio Server rejected the account " + account + "; the account must exist on this node, and its uid and groups must satisfy" + " `auth-minimum-user-id` and `auth-required-user-group` in /etc/rstudio/rserver.conf")
+                    ? Optional.of("RStudio Server rejected the account " + account
+                            + "; the account must exist on this node, and its uid and groups must satisfy"
+                            + " `auth-minimum-user-id` and `auth-required-user-group` in /etc/rstudio/rserver.conf")
                     : Optional.empty();
         } catch (SocketTimeoutException handedOn) {
             return Optional.empty(); // to an R that answers one page after the other
@@ -84,7 +86,8 @@ final class SignOnTrial {
 
     private static String away(String location) {
         if (location.contains("unsupported_browser"))
-            return "RStudio Server rejected Carrel as an unsupported browser; set" + " `www-verify-user-agent=0` in /etc/rstudio/rserver.conf";
+            return "RStudio Server rejected Carrel as an unsupported browser; set"
+                    + " `www-verify-user-agent=0` in /etc/rstudio/rserver.conf";
         if (location.contains("auth-sign-in"))
             return "RStudio Server rejected Carrel's sign-in cookie because Carrel and RStudio Server use"
                     + " different keys. Set secure-cookie-key to the file that RStudio Server reads ("

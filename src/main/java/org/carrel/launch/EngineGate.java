@@ -117,8 +117,10 @@ public final class EngineGate {
     public static String silence(IOException cause) {
         String why = String.valueOf(cause.getMessage());
         return why.contains("Permission denied")
-                ? "Carrel has no permission to open the Docker socket; start Carrel" + " as root, or add Carrel's system user to the `docker` group"
-                : "the container engine is unreachable (" + why + "); install the `docker.io` package, or set" + " node.docker.socket to the path of the engine's socket";
+                ? "Carrel has no permission to open the Docker socket; start Carrel"
+                        + " as root, or add Carrel's system user to the `docker` group"
+                : "the container engine is unreachable (" + why + "); install the `docker.io` package, or set"
+                        + " node.docker.socket to the path of the engine's socket";
     }
 
     private static void answer(SocketChannel asker, String status, String message) throws IOException {

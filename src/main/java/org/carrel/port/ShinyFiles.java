@@ -32,7 +32,7 @@ public record ShinyFiles(Kind kind, List<Path> files) {
 
     /// what is wanted, for messages
     public static final String WANTED =
-            "app.R, nor ui.R and server.R, nor an R Markdown" + " document with `runtime: shiny` in its header";
+            "app.R, nor ui.R and server.R, nor an R Markdown document with `runtime: shiny` in its header";
 
     /// names among which documents and unusual spellings are looked for; the usual names are found beside any number
     private static final int LOOKED_AT_MOST = 10_000;

@@ -31,7 +31,8 @@ record ApiCall(Request request, Optional<Principal> who, Map<String, String> nam
 
     String name(String key) {
         String value = names.get(key);
-        if (value == null) throw new IllegalArgumentException("internal error: the API route has no path parameter {" + key + "}");
+        if (value == null)
+            throw new IllegalArgumentException("internal error: the API route has no path parameter {" + key + "}");
         return value;
     }
 

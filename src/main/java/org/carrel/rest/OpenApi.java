@@ -156,7 +156,8 @@ final class OpenApi {
         if (type == int.class || type == Integer.class) return Map.of("type", "integer", "format", "int32");
         if (type == long.class || type == Long.class) return Map.of("type", "integer", "format", "int64");
         if (type == double.class || type == Double.class) return Map.of("type", "number", "format", "double");
-        throw new IllegalStateException("internal error: a field of an API record has a type with no OpenAPI schema: " + type);
+        throw new IllegalStateException(
+                "internal error: a field of an API record has a type with no OpenAPI schema: " + type);
     }
 
     private static Map<String, Object> parameter(
@@ -192,8 +193,8 @@ final class OpenApi {
     private static List<Outcome> sharedErrors(Route route) {
         List<Outcome> shared = new ArrayList<>();
         Route.Shape trouble = new Route.Shape.Trouble();
-        shared.add(
-                new Outcome(400, "a parameter or the request body is invalid; the 'detail' field says what is wrong", trouble));
+        shared.add(new Outcome(
+                400, "a parameter or the request body is invalid; the 'detail' field says what is wrong", trouble));
         if (route.access() != Access.ANYONE) shared.add(new Outcome(401, "authentication is required", trouble));
         if (route.access() != Access.ANYONE)
             shared.add(new Outcome(

@@ -274,7 +274,8 @@ final class SessionResources {
     static SessionKey key(
             @Nullable String wantedApp, @Nullable String wantedName, ApiCall apiCall, AppCatalog appCatalog) {
         String app = Optional.ofNullable(wantedApp)
-                .orElseThrow(() -> apiCall.refuse(400, "app: an app ID is required, for example {\"app\":\"faithful\"}"));
+                .orElseThrow(
+                        () -> apiCall.refuse(400, "app: an app ID is required, for example {\"app\":\"faithful\"}"));
         String name = Optional.ofNullable(wantedName).orElse(SessionKey.DEFAULT_NAME);
         if (appCatalog.machine(app, apiCall.asker()).isPresent())
             throw new Refusal(Problems.named(

@@ -34,7 +34,10 @@ final class UsageResources {
 
     List<Route> routes() {
         return List.of(Route.get(ApiWords.USAGE, "usage", "Get a usage report with hours, CPU, memory and cost")
-                .parameter("by", Type.TEXT, "how to group the report: `user` (the default), `group`, `app`, `place` or `all`")
+                .parameter(
+                        "by",
+                        Type.TEXT,
+                        "how to group the report: `user` (the default), `group`, `app`, `place` or `all`")
                 .parameter(
                         "from",
                         Type.TEXT,
@@ -43,7 +46,8 @@ final class UsageResources {
                 .parameter(
                         "step",
                         Type.TEXT,
-                        "split the report into one row per interval: `none`" + " (the default), `hour`, `day`, `week` or `month`")
+                        "split the report into one row per interval: `none`"
+                                + " (the default), `hour`, `day`, `week` or `month`")
                 .parameter(
                         "user",
                         Type.TEXT,

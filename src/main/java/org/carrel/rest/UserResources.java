@@ -143,10 +143,7 @@ final class UserResources {
                                 "endInvitations",
                                 "Revoke the invitation links that let students create their own accounts in a group")
                         .to(Access.ADMIN_PASSWORD)
-                        .answers(
-                                204,
-                                new Shape.Nothing(),
-                                "the group's existing invitation links were revoked")
+                        .answers(204, new Shape.Nothing(), "the group's existing invitation links were revoked")
                         .by(this::endInvitations));
     }
 
@@ -294,7 +291,9 @@ final class UserResources {
         if (names.size() > RegisteredUser.GROUPS_MOST
                 || !names.stream().allMatch(it -> it != null && it.matches("[a-zA-Z0-9_][a-zA-Z0-9_.@-]{0,63}")))
             throw apiCall.refuse(
-                    400, "groups: must be at most 64 group names, each containing" + " only letters, digits and the characters `_ . @ -`");
+                    400,
+                    "groups: must be at most 64 group names, each containing"
+                            + " only letters, digits and the characters `_ . @ -`");
         return Set.copyOf(names);
     }
 

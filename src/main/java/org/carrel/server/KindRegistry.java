@@ -68,7 +68,8 @@ public final class KindRegistry {
             return Optional.of("`port` is only for app kinds that do not use HTTP (" + withFronts()
                     + "); a service of kind " + app.kind() + " is reached by its host name");
         if (app.isContained() && !traits.has(app.kind(), KindTrait.FITS_IN_CONTAINERS))
-            return Optional.of("apps of kind " + app.kind() + " cannot run in containers; use `kind: " + traits.namesWith(KindTrait.RUNS_ANY_IMAGE) + "` with a command that serves HTTP on `{port}`");
+            return Optional.of("apps of kind " + app.kind() + " cannot run in containers; use `kind: "
+                    + traits.namesWith(KindTrait.RUNS_ANY_IMAGE) + "` with a command that serves HTTP on `{port}`");
         return kind.obstacle(app);
     }
 

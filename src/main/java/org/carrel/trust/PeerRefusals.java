@@ -17,7 +17,8 @@ public final class PeerRefusals {
         /// it showed no certificate
         NONE("the peer presented no certificate"),
         /// signed by another key
-        FOREIGN("the peer's certificate is from a different cluster; if the peer should be" + " in this cluster, copy this cluster's key directory to the peer"),
+        FOREIGN("the peer's certificate is from a different cluster; if the peer should be"
+                + " in this cluster, copy this cluster's key directory to the peer"),
         EXPIRED("the peer's certificate has expired; nodes renew"
                 + " certificates automatically, so check the peer's clock and log"),
         /// begins in the future

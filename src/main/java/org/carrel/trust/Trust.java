@@ -75,7 +75,10 @@ public final class Trust implements AutoCloseable {
                                     + " machine. To join again, move the key directory away, run carrel invite on a"
                                     + " node that has the cluster key, then run carrel join on this node"));
             if (!credentials.invitedFor().containsAll(this.roles))
-                throw new IOException("this node was invited as " + words(credentials.invitedFor()) + " and cannot run as " + words(this.roles) + ". Start the node with `carrel up --roles " + words(credentials.invitedFor()) + "` (or set node.roles), or move the key directory away and" + " join again with a token from this command: carrel invite --roles " + words(this.roles));
+                throw new IOException("this node was invited as " + words(credentials.invitedFor())
+                        + " and cannot run as " + words(this.roles) + ". Start the node with `carrel up --roles "
+                        + words(credentials.invitedFor()) + "` (or set node.roles), or move the key directory away and"
+                        + " join again with a token from this command: carrel invite --roles " + words(this.roles));
         }
         this.issuer = key.canSign()
                 ? Optional.of(new Issuer(

@@ -58,7 +58,8 @@ class ChoicesReaderTest {
                         line -> assertThat(line).contains("apps.b.choices.size.options must start with an option"),
                         line -> assertThat(line)
                                 .contains("x.memory-limit must be at least as large as the `memory` setting (2G)"),
-                        line -> assertThat(line).contains("x.image can only be used if the app itself has an `image` setting"),
+                        line -> assertThat(line)
+                                .contains("x.image can only be used if the app itself has an `image` setting"),
                         line -> assertThat(line).contains("apps.d.choices cannot be used for a service"),
                         line -> assertThat(line).contains("apps.e.gpus cannot be used with forked or shared sessions"));
     }

@@ -78,7 +78,8 @@ public final class UserDesk {
         return switch (elsewhere.of(name)) {
             case Standing.Free() -> take(name, password, groups);
             case Standing.Taken(var at) ->
-                new Outcome.Refused(name + " is defined in the users file on " + at + "; choose a different name, or import that file with `carrel user import`");
+                new Outcome.Refused(name + " is defined in the users file on " + at
+                        + "; choose a different name, or import that file with `carrel user import`");
             case Standing.Untold(var by) ->
                 new Outcome.Refused(by + " did not respond when asked for the names in its users"
                         + " file; try again in a moment, or upgrade that node");

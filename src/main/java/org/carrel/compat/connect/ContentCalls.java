@@ -55,7 +55,7 @@ record ContentCalls(Publishing publishing) {
                     .findFirst();
         } catch (IllegalArgumentException broken) {
             throw new PublishRefusal(
-                    400, "the query string contains invalid" + " percent-encoding; choose a name without the `%` character");
+                    400, "the query string contains invalid percent-encoding; choose a name without the `%` character");
         }
     }
 
@@ -127,7 +127,8 @@ record ContentCalls(Publishing publishing) {
             case "logged_in" -> Optional.of(true);
             default ->
                 throw new PublishRefusal(
-                        400, "access_type: must be `acl` or `logged_in`, because published apps require users to sign in");
+                        400,
+                        "access_type: must be `acl` or `logged_in`, because published apps require users to sign in");
         };
     }
 
@@ -152,7 +153,8 @@ record ContentCalls(Publishing publishing) {
     Answer.Whole setVariables(ConnectCall call) throws PublishRefusal, IOException, InterruptedException {
         JsonNode wanted = call.json();
         if (!wanted.isArray())
-            throw new PublishRefusal(400, "the request body must be a list of objects, each with the fields `name` and `value`");
+            throw new PublishRefusal(
+                    400, "the request body must be a list of objects, each with the fields `name` and `value`");
         Map<String, Optional<SecretValue>> changes = new HashMap<>();
         for (JsonNode one : wanted)
             changes.put(

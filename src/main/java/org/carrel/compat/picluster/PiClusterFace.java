@@ -54,7 +54,8 @@ public final class PiClusterFace implements Handler {
         if (who.isEmpty())
             return no(
                             401,
-                            "authentication required; send a token with the scope" + " \"nodes\" in the header `Authorization: Bearer …`")
+                            "authentication required; send a token with the scope"
+                                    + " \"nodes\" in the header `Authorization: Bearer …`")
                     .with("WWW-Authenticate", "Bearer realm=\"carrel\"");
         if (!who.get().may(Scope.NODES))
             return no(403, "permission denied: the token does not have the scope \"nodes\"");

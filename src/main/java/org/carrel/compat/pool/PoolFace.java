@@ -77,7 +77,8 @@ public final class PoolFace implements Handler {
             return Optional.of(UserId.ofClient(name.get())
                     .orElseThrow(() -> new Refused(
                             400,
-                            "userId: must be 1 to 64 characters (a-z 0-9 _ . @ -, no" + " capitals) and must not start with `.`, `@` or `-`")));
+                            "userId: must be 1 to 64 characters (a-z 0-9 _ . @ -, no"
+                                    + " capitals) and must not start with `.`, `@` or `-`")));
         }
     }
 
@@ -100,7 +101,8 @@ public final class PoolFace implements Handler {
                 .filter(who -> who.may(Scope.POOL) && request.proof() != Proof.COOKIE)
                 .orElseThrow(() -> new Refused(
                         403,
-                        "authentication required; send a token with the scope" + " \"pool\" in the header `Authorization: carrel_…`"));
+                        "authentication required; send a token with the scope"
+                                + " \"pool\" in the header `Authorization: carrel_…`"));
     }
 
     private Map<String, Object> answer(Request request, Principal by)

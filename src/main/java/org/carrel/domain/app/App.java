@@ -80,7 +80,8 @@ public record App(
                 resumeWindow.isEmpty()
                         || resumeWindow.get().compareTo(LEAST_RESUME_WINDOW) >= 0
                                 && resumeWindow.get().compareTo(MOST_RESUME_WINDOW) <= 0,
-                "the setting `resume-window` of app " + id + " must be `none` or between 5 s and 1 h, not " + resumeWindow);
+                "the setting `resume-window` of app " + id + " must be `none` or between 5 s and 1 h, not "
+                        + resumeWindow);
         command = List.copyOf(command);
         environment = Map.copyOf(environment);
     }

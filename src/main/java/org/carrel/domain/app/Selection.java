@@ -16,7 +16,8 @@ public record Selection(Map<String, String> options) {
         require(options.size() <= Choices.MOST, "at most " + Choices.MOST + " options can be selected");
         options.forEach((choice, option) -> require(
                 Choice.isName(choice) && Choice.isOption(option),
-                "choice and option names can contain only letters," + " digits, \".\", \"_\" and \"-\", as in `size=large`"));
+                "choice and option names can contain only letters,"
+                        + " digits, \".\", \"_\" and \"-\", as in `size=large`"));
         options = Collections.unmodifiableSortedMap(new TreeMap<>(options));
     }
 

@@ -34,7 +34,8 @@ public final class ConnectionLimiter<W> {
     }
 
     public void leave() {
-        if (connections == 0) throw new IllegalStateException("internal error: tried to release a connection, but no connection is open");
+        if (connections == 0)
+            throw new IllegalStateException("internal error: tried to release a connection, but no connection is open");
         connections--;
     }
 

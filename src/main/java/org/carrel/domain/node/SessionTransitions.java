@@ -173,7 +173,8 @@ final class SessionTransitions {
     }
 
     SessionId unused(SessionId id) {
-        if (entries.containsKey(id)) throw new IllegalStateException("internal error: session ID " + id + " was issued twice");
+        if (entries.containsKey(id))
+            throw new IllegalStateException("internal error: session ID " + id + " was issued twice");
         return id;
     }
 

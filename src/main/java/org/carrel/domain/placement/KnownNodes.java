@@ -28,7 +28,9 @@ public record KnownNodes(List<KnownNode> members) {
         members = members.stream()
                 .sorted(Comparator.comparing(member -> member.name().value()))
                 .toList();
-        require(members.stream().map(KnownNode::name).distinct().count() == members.size(), "the list of cluster members contains the same node name twice");
+        require(
+                members.stream().map(KnownNode::name).distinct().count() == members.size(),
+                "the list of cluster members contains the same node name twice");
     }
 
     public Optional<KnownNode> member(NodeName name) {

@@ -120,7 +120,9 @@ public final class ChunkTracker {
                 feed(b);
                 yield At.DONE;
             }
-            case DATA, DONE -> throw new IllegalStateException("internal error: the HTTP chunk parser is in an unexpected state: " + at);
+            case DATA, DONE ->
+                throw new IllegalStateException(
+                        "internal error: the HTTP chunk parser is in an unexpected state: " + at);
         };
     }
 

@@ -253,7 +253,8 @@ public final class Fields {
         boolean chunked = false;
         for (String coding : tokens(KnownField.TRANSFER_ENCODING)) {
             if (coding.equals("chunked")) chunked = true;
-            else if (!coding.equals("identity")) throw bad("unsupported Transfer-Encoding (only `chunked` is supported)");
+            else if (!coding.equals("identity"))
+                throw bad("unsupported Transfer-Encoding (only `chunked` is supported)");
         }
         return chunked;
     }

@@ -109,7 +109,8 @@ public enum KnownField {
 
     static {
         if (values().length > Long.SIZE)
-            throw new IllegalStateException("internal error: the header bit mask is too small for all known header names");
+            throw new IllegalStateException(
+                    "internal error: the header bit mask is too small for all known header names");
         for (KnownField knownField : values()) for (String name : knownField.names) put(name, knownField);
         for (String name : ALLOWED) put(name, OTHER);
     }

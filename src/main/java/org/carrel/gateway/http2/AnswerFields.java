@@ -34,7 +34,8 @@ public final class AnswerFields {
     RawResponse read(ByteBuf in) throws BadMessageException {
         headEnd.reset();
         int length = headEnd.find(in);
-        if (length < 0) throw new IllegalStateException("internal error: the response headers must be written in a single buffer");
+        if (length < 0)
+            throw new IllegalStateException("internal error: the response headers must be written in a single buffer");
         if (head.length < length) head = new byte[2 * length];
         in.readBytes(head, 0, length);
         answer.parse(head, length);

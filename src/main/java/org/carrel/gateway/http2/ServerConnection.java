@@ -161,8 +161,9 @@ public final class ServerConnection {
     }
 
     private void trailers(ServerStream stream, boolean last) {
-        Optional<String> fault =
-                last ? fields.faultAsTrailers() : Optional.of("an HTTP/2 frame with trailers must have the END_STREAM flag");
+        Optional<String> fault = last
+                ? fields.faultAsTrailers()
+                : Optional.of("an HTTP/2 frame with trailers must have the END_STREAM flag");
         if (fault.isPresent() && !stream.isRequestEnded()) table.malformed(stream, fault.get());
         else stream.received(Unpooled.EMPTY_BUFFER, 0, true);
     }

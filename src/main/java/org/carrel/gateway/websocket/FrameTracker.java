@@ -72,7 +72,9 @@ public final class FrameTracker {
         public State {
             At part = At.valueOf(at);
             require(opcode >= 0 && opcode < 16, "invalid WebSocket opcode: " + opcode);
-            require(lengthBytes == 0 || lengthBytes == 2 || lengthBytes == 8, "invalid WebSocket parser state: the extended length field must be 0, 2 or 8 bytes long");
+            require(
+                    lengthBytes == 0 || lengthBytes == 2 || lengthBytes == 8,
+                    "invalid WebSocket parser state: the extended length field must be 0, 2 or 8 bytes long");
             int left = switch (part) {
                 case LONG_LENGTH -> lengthBytes;
                 case MASK -> 4;
@@ -81,9 +83,13 @@ public final class FrameTracker {
             boolean inHeader = part == At.LONG_LENGTH || part == At.MASK;
             require(
                     headerLeft >= (inHeader ? 1 : 0) && headerLeft <= left,
-                    "invalid WebSocket parser state: the number of remaining" + " header bytes does not match the position in the frame");
+                    "invalid WebSocket parser state: the number of remaining"
+                            + " header bytes does not match the position in the frame");
             require(length >= 0, "the WebSocket payload length must not be negative");
-            require(inHeader || (part == At.PAYLOAD) == (length > 0), "invalid WebSocket parser state: the remaining payload" + " length does not match the position in the frame");
+            require(
+                    inHeader || (part == At.PAYLOAD) == (length > 0),
+                    "invalid WebSocket parser state: the remaining payload"
+                            + " length does not match the position in the frame");
             require(mask >= 0 && mask < 256, "invalid WebSocket mask byte: " + mask);
         }
     }
@@ -144,7 +150,8 @@ public final class FrameTracker {
                 if (--headerLeft == 0) payload();
             }
             case PAYLOAD ->
-                throw new IllegalStateException("internal error: WebSocket payload bytes were passed to the frame header parser");
+                throw new IllegalStateException(
+                        "internal error: WebSocket payload bytes were passed to the frame header parser");
         }
     }
 

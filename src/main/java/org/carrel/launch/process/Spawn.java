@@ -82,7 +82,8 @@ record Spawn(
     /// without one.
     Identity run(String boot) throws IOException, LaunchException, InterruptedException {
         if (job.ownNetwork() && !apart)
-            throw new LaunchException("a private network for the session requires Carrel to be" + " started as root; make the app listen on `{socket}` instead");
+            throw new LaunchException("a private network for the session requires Carrel to be"
+                    + " started as root; make the app listen on `{socket}` instead");
         Attempt attempt = attempt(way.through(), boot);
         if (!way.through().isEmpty() && !attempt.said().contains(Shim.BEGAN)) {
             String why = attempt.said().isEmpty()

@@ -240,7 +240,8 @@ final class Starter implements AutoCloseable {
             }
             case Ask.HungFiles() -> new Told.HungFiles(hands.userFiles().hungFiles());
             case Ask.Engine() ->
-                throw new IllegalStateException("internal error: a container engine request reached the" + " privileged starter's general request handler");
+                throw new IllegalStateException("internal error: a container engine request reached the"
+                        + " privileged starter's general request handler");
         };
     }
 

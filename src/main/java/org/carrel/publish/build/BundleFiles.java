@@ -51,7 +51,8 @@ record BundleFiles(Path top) {
         if (!name.isEmpty())
             throw new PublishRefusal(
                     400,
-                    "manifest.json specifies " + name + " as the main file, but the bundle does not contain" + " that file; add the file and publish again");
+                    "manifest.json specifies " + name + " as the main file, but the bundle does not contain"
+                            + " that file; add the file and publish again");
         List<String> there;
         try (Stream<Path> all = Files.list(top)) {
             there = all.map(it -> String.valueOf(it.getFileName()))
