@@ -123,7 +123,7 @@ final class SessionBarPages {
                             .with("session", place.id())
                             .asked(request.head()));
         LOG.info(
-                "user requested an action from the session toolbar act={} session={} user={} request={}",
+                "user requested an action from the session toolbar action={} session={} user={} request={}",
                 place.path(),
                 place.id(),
                 user,

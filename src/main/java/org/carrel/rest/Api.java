@@ -213,7 +213,7 @@ public final class Api implements Handler {
         } catch (Refusal refusal) {
             return refusal.answer();
         } catch (UncheckedIOException unwritten) {
-            log.warn("could not complete request request={}", request.head().id(), unwritten);
+            log.warn("could not complete an API call request={}", request.head().id(), unwritten);
             return Problems.of(request.head(), 503, String.valueOf(unwritten.getMessage()));
         }
     }

@@ -42,8 +42,7 @@ final class AuditResources {
                 .parameter(
                         "user",
                         Type.TEXT,
-                        "return only actions that this user performed, and actions"
-                                + " that affected this user or this user's sessions")
+                        "return only actions that were performed by this user," + " or that affected this user or their sessions")
                 .parameter(
                         "what",
                         Type.TEXT,

@@ -50,8 +50,7 @@ final class HistoryResources {
                 .parameter(
                         "all",
                         Type.YES_OR_NO,
-                        "include the sessions of all users; administrators can always use this"
-                                + " parameter, and an app's managers can use it together with the 'app' parameter")
+                        "include the sessions of all users (administrators only); an app's" + " managers can also use this parameter if they specify 'app'")
                 .parameter(
                         "most",
                         Type.WHOLE_NUMBER,

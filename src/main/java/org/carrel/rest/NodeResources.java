@@ -99,13 +99,12 @@ final class NodeResources {
                         .fails(404, "the node does not exist")
                         .fails(
                                 409,
-                                "the node is still reachable, or the request sets 'revoke' but the"
-                                        + " node that received the request cannot revoke other nodes")
+                                "the node is still reachable, or 'revoke' was sent to a node that cannot revoke other nodes")
                         .by(this::forget),
                 Route.get(ApiWords.TIMELINE, "timeline", "List recent node events, newest first")
                         .answers(200, new Shape.ListOf(HappenedInfo.class), "at most " + NodeTimeline.MOST + " events")
                         .by(_ -> ApiCall.json(200, new Items<>(nodeTimeline.happened()))),
-                Route.get(ApiWords.GUESTS, "listGuests", "List users who work on the nodes outside of Carrel sessions")
+                Route.get(ApiWords.GUESTS, "listGuests", "List users who are working directly on the nodes, outside of Carrel sessions")
                         .to(Access.ADMIN)
                         .answers(
                                 200,
@@ -226,7 +225,7 @@ final class NodeResources {
                     503, name + " is not responding; try again when the node is back up (" + silent.getMessage() + ")");
         }
         LOG.info(
-                "node drain state changed node={} on={} by={}",
+                "node drain state changed node={} draining={} by={}",
                 name,
                 on,
                 apiCall.asker().user());

@@ -43,7 +43,7 @@ final class OwnAccountResources {
                         .answers(
                                 200,
                                 new Shape.Record(ConfirmationAnswer.class),
-                                "a confirmation value to send with the requests that make the change")
+                                "a confirmation value; include it in the requests that make the sensitive change")
                         .fails(409, "the request was not authenticated with a browser cookie")
                         .fails(429, "too many password attempts; the Retry-After header says when to try again")
                         .by(this::confirm),

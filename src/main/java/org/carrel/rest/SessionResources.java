@@ -95,8 +95,7 @@ final class SessionResources {
                         .parameter(
                                 "all",
                                 Type.YES_OR_NO,
-                                "include the sessions of all users; administrators can always use this"
-                                        + " parameter, and an app's managers can use it together with the 'app' parameter")
+                                "include the sessions of all users (administrators only); an app's" + " managers can also use this parameter if they specify 'app'")
                         .answers(200, new Shape.ListOf(SessionInfo.class), "the sessions")
                         .by(this::list),
                 Route.post(
@@ -197,8 +196,7 @@ final class SessionResources {
         if (apiCall.request().proof() == Proof.LOCAL)
             throw apiCall.refuse(
                     403,
-                    "this request must be made as a user, but a request on the node's local"
-                            + " socket does not identify a user; send a token that belongs to a user");
+                    "this request requires a user identity, which the node's local" + " socket does not provide; send a token that belongs to a user");
         StartRequest wanted = apiCall.body(StartRequest.class);
         SessionKey key = key(wanted.app(), wanted.name(), apiCall, appCatalog);
         SessionRequest request = wanted(key, wanted, apiCall);

@@ -151,8 +151,7 @@ final class SharingResources {
         if (apiCall.asker().user() instanceof UserId user) return user;
         throw apiCall.refuse(
                 403,
-                "this request must be made as a user, but a request on the node's local"
-                        + " socket does not identify a user; send a token that belongs to a user");
+                "this request requires a user identity, which the node's local" + " socket does not provide; send a token that belongs to a user");
     }
 
     private static UserId user(ApiCall apiCall) {

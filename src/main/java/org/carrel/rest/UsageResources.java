@@ -83,7 +83,7 @@ final class UsageResources {
             return ApiCall.json(200, info(usageQuery, desk.reports().report(usageQuery)));
         } catch (IOException away) {
             throw apiCall.refuse(
-                    503, away.getMessage() + "; no usage data is lost, so try again when the database is available");
+                    503, away.getMessage() + "; no usage data is lost; try again when the database is available");
         }
     }
 

@@ -62,8 +62,7 @@ final class UserResources {
                 Route.post(
                                 ApiWords.USERS,
                                 "addUser",
-                                "Add a user; either specify a password, or get an"
-                                        + " invitation link with which the user sets a password")
+                                "Add a user, either with a password or with an" + " invitation link that lets the user set a password")
                         .to(Access.ADMIN_PASSWORD)
                         .takes(NewUserRequest.class)
                         .answers(

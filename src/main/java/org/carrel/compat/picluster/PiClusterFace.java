@@ -99,7 +99,7 @@ public final class PiClusterFace implements Handler {
         try {
             Metadata now = metadata.change(change);
             log.info(
-                    "a service was turned on or off for this node service={} on={} by={}",
+                    "a service was turned on or off for this node service={} enabled={} by={}",
                     service.get(),
                     added.isPresent(),
                     by.user());
