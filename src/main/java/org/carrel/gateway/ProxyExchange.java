@@ -324,7 +324,7 @@ final class ProxyExchange implements Exchange, UpstreamLine.Waiter, UpstreamDial
         stop();
         if (why instanceof Hindrance.Silent silent) {
             log.info(
-                    "session did not respond session={} request={} busy={} why=\"{}\" cause=\"{}\"",
+                    "session did not respond session={} request={} busy={} detail=\"{}\" cause=\"{}\"",
                     held.key.session(),
                     to.id(),
                     silent.busy(),

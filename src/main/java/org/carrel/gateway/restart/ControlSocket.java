@@ -80,8 +80,8 @@ public final class ControlSocket implements AutoCloseable {
             }
         } catch (IOException broken) {
             log.error(
-                    "the control socket failed, so Carrel cannot be upgraded"
-                            + " without downtime until it is restarted path={}",
+                    "the control socket failed; upgrades without downtime are"
+                            + " unavailable until Carrel is restarted path={}",
                     path,
                     broken);
         }

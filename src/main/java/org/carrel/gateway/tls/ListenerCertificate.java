@@ -111,12 +111,12 @@ public final class ListenerCertificate implements AutoCloseable {
         try {
             inUse = load();
             refused = null;
-            log.info("certificate reloaded file={} ends={}", chain, inUse.pair.ends());
+            log.info("certificate reloaded file={} expires={}", chain, inUse.pair.ends());
         } catch (UnusableException | RuntimeException unusable) {
             refused = unusable.getMessage();
             log.error(
                     "could not reload the TLS certificate, so the current"
-                            + " certificate stays in use ends={} why=\"{}\"",
+                            + " certificate stays in use expires={} why=\"{}\"",
                     inUse.pair.ends(),
                     refused);
         }

@@ -232,7 +232,7 @@ public final class DockerLauncher implements Launcher {
         if (version.compareTo(ALL_BELOW) >= 0) return;
         log.warn(
                 "Docker Engine is older than version 25, so file systems that are mounted"
-                        + " inside a read-only volume remain writable volume={} others={}",
+                        + " inside a read-only volume remain writable volume={} writable_mounts={}",
                 mount.source(),
                 below);
     }

@@ -60,8 +60,8 @@ final class LocalUserFiles implements UserFiles {
             timed(directories.homes(), START_TIMEOUT, this::open);
         } catch (IOException away) {
             log.warn(
-                    "home directories are unavailable at startup; Carrel will try"
-                            + " again when a home directory is needed because=\"{}\"",
+                    "could not access the home directories at startup"
+                            + " (Carrel will try again on first use) cause=\"{}\"",
                     away.toString());
         }
     }

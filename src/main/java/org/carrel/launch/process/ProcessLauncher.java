@@ -165,8 +165,8 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
         List<String> argv = new ArrayList<>();
         if (spec.port().isPresent()) {
             if (!(spec.endpoint() instanceof Endpoint.Unix(var socket)))
-                throw new LaunchException("an app that listens on a port needs a Unix socket through which"
-                        + " Carrel relays connections, but the session's address is " + spec.endpoint());
+                throw new LaunchException("the session's address must be a Unix socket, which Carrel uses to"
+                        + " relay connections to the app's port, but the address is " + spec.endpoint());
             argv.add("perl");
             argv.addAll(PortRelay.script(socket, spec.port().getAsInt()));
         }
@@ -297,9 +297,9 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
     public String isolation() {
         return processControl.apart()
                 ? "each user's sessions run under a separate system user ID"
-                : "all sessions run as the same system user, so users who start apps on"
-                        + " this node must trust each other; in addition, if an app listens on a"
-                        + " {port}, every user of this machine can connect to that app";
+                : "all sessions run as the same system user, so users who start apps"
+                        + " on this node must trust each other. Also, every user of this"
+                        + " machine can connect to any app that listens on a {port}";
     }
 
     @Override

@@ -252,8 +252,9 @@ public final class RSessionLauncher implements Launcher {
                 && isRoots(path)
                 && !directories.rservers().contains(path);
         return unknown
-                ? Optional.of("the socket in the app's rserver setting was added after Carrel started, and Carrel can"
-                        + " get access to that socket only at startup, as root; run carrel upgrade, or restart Carrel")
+                ? Optional.of("the socket in the app's rserver setting was added after Carrel"
+                        + " started. Carrel can gain access to such a socket only at startup,"
+                        + " while it runs as root. Run carrel upgrade, or restart Carrel")
                 : Optional.empty();
     }
 

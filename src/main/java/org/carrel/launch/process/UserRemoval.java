@@ -39,7 +39,7 @@ record UserRemoval(boolean apart) {
             }
             if (process.exitValue() != 0)
                 log.warn(
-                        "could not delete the contents of a directory directory={} status={}",
+                        "could not delete directory contents path={} status={}",
                         directory,
                         process.exitValue());
         } catch (InterruptedException e) {

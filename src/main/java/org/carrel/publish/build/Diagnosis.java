@@ -108,9 +108,8 @@ final class Diagnosis {
     }
 
     private static String noDistribution(String requirement) {
-        return "the server could not find " + shown(requirement)
-                + " for its Python version in any package index that it can reach;"
-                + " specify a different version in the requirements file";
+        return "no package index that the server can reach has a release of " + shown(requirement)
+                + " for the server's Python version; specify a different version in the requirements file";
     }
 
     /// Configure scripts look for much that they can do without: the last one counts, and a program only if it is

@@ -106,8 +106,7 @@ public final class LocalToolchain implements Toolchain {
         return "Using " + chosen.tool() + " " + chosen.version()
                 + (isNear
                         ? "."
-                        : ". This is the closest installed version to " + madeWith
-                                + ", the version that the app was developed with.");
+                        : ". The app was developed with " + madeWith + ", and this is the closest installed version.");
     }
 
     /// Where there is none, what `command` names is there afterwards.
