@@ -134,8 +134,7 @@ final class Journal {
                     Files.readString(epochFile, StandardCharsets.US_ASCII).trim());
         } catch (NoSuchFileException e) {
             log.info(
-                    "the file that counts this node's restarts was not found; assuming"
-                            + " that the node is starting for the first time epoch_file={}",
+                    "the file that counts this node's restarts was not found;" + " assuming that the node is starting for the first time file={}",
                     epochFile);
         } catch (IOException | NumberFormatException e) {
             log.warn(

@@ -50,15 +50,14 @@ final class NodeDrain {
             agentParts.journal().drained(on);
         } catch (IOException e) {
             log.error(
-                    "could not save whether this node is drained, so the change"
-                            + " will be lost when Carrel restarts node={} on={} cause={}",
+                    "could not save this node's drain state; the change will be" + " lost when Carrel restarts node={} draining={} cause={}",
                     agentParts.settings().node(),
                     on,
                     e.toString());
         }
         authority.ask(new NodeEvent.Drain(on));
         log.info(
-                "draining of this node was turned on or off node={} on={}",
+                "changed the drain state of this node node={} draining={}",
                 agentParts.settings().node(),
                 on);
     }

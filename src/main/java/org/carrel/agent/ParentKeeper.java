@@ -95,7 +95,7 @@ final class ParentKeeper implements Troubles, AutoCloseable {
         Optional<Forking> forking = driver.forking(app);
         boolean parent = session.owner().is(Role.ITSELF);
         if (forking.isEmpty()) {
-            if (parent) throw new IllegalArgumentException("sessions of this app are no longer forked");
+            if (parent) throw new IllegalArgumentException("this app no longer starts its sessions by forking");
             return driver.plan(app, site);
         }
         if (parent) return forking.get().parent(app, site);
@@ -225,7 +225,7 @@ final class ParentKeeper implements Troubles, AutoCloseable {
                         && begun(one).isBefore(served))
                 .isEmpty();
         if (needed || parent.state() instanceof Draining) return;
-        log.info("stopping a parent process that no session needs app={} session={}", parent.app(), parent.id());
+        log.info("stopping a parent process that is no longer needed for forking sessions app={} session={}", parent.app(), parent.id());
         node.stop(parent.id(), OUT_OF_DATE);
     }
 
@@ -258,11 +258,11 @@ final class ParentKeeper implements Troubles, AutoCloseable {
             case Begun.Existing(var session) -> began(app.id(), last, session);
             case Begun.Full(var shortage, var later) -> failed(app.id(), last, List.of(shortage));
             case Begun.Limited limited ->
-                throw new IllegalStateException("unexpected quota response from the agent: " + limited);
+                throw new IllegalStateException("the agent unexpectedly reported that a quota was exceeded: " + limited);
             case Begun.Draining() -> {}
             case Begun.Impossible(var cause) -> failed(app.id(), last, List.of(cause));
             case Begun.Waiting waiting ->
-                throw new IllegalStateException("unexpected waiting response from the agent: " + waiting);
+                throw new IllegalStateException("the agent unexpectedly put the start request in the waiting queue: " + waiting);
         }
     }
 

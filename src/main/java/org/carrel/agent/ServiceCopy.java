@@ -108,11 +108,11 @@ final class ServiceCopy {
             case Begun.Existing(var session) -> live = Optional.of(session);
             case Begun.Full(var shortage, var later) -> failed(shortage);
             case Begun.Limited limited ->
-                throw new IllegalStateException("unexpected quota response from the agent: " + limited);
+                throw new IllegalStateException("the agent unexpectedly reported that a quota was exceeded: " + limited);
             case Begun.Draining() -> later("the node is being drained", Level.INFO);
             case Begun.Impossible(var cause) -> failed(cause);
             case Begun.Waiting waiting ->
-                throw new IllegalStateException("unexpected waiting response from the agent: " + waiting);
+                throw new IllegalStateException("the agent unexpectedly put the start request in the waiting queue: " + waiting);
         }
     }
 
@@ -155,7 +155,7 @@ final class ServiceCopy {
         notBefore = System.nanoTime() + pause.toNanos();
         log.atLevel(level)
                 .log(
-                        "service is not running app={} failures={} again_in_ms={} cause=\"{}\"",
+                        "service is not running app={} failures={} retry_in_ms={} cause=\"{}\"",
                         id,
                         failures,
                         pause.toMillis(),

@@ -97,7 +97,7 @@ final class SessionStop {
         for (int round = 1; round <= ROUNDS_MOST; round++) {
             if (!ends(id, workload, Optional.of(sessionRuntime), false)) return false;
             if (!isWoken(workload.handle(), sessionRuntime)) return true;
-            log.info("session resumed while it was being stopped session={} round={}", id, round);
+            log.info("session resumed while it was being stopped session={} attempt={}", id, round);
         }
         log.warn("gave up stopping a session, because something outside Carrel keeps resuming it session={}", id);
         return true;
@@ -167,7 +167,7 @@ final class SessionStop {
 
     /// A launch that came too late.
     void discard(SessionId id, Workload workload) throws InterruptedException {
-        log.warn("killing the process or container of a session because it started too late session={}", id);
+        log.warn("a session's process or container started too late and is being killed session={}", id);
         signal(workload.handle(), Signal.KILL);
         endsWithin(KILL_PATIENCE, workload.handle());
         clean(id, workload.handle());
@@ -192,7 +192,7 @@ final class SessionStop {
                 boolean last = failures == FORGET_MOST;
                 if (last || failures == 1)
                     log.warn(
-                            "could not delete the files of an ended session session={} again={} cause={}",
+                            "could not delete the files of an ended session session={} will_retry={} cause={}",
                             id,
                             !last,
                             e.toString());

@@ -279,9 +279,9 @@ final class WarmKeeper implements Troubles, AutoCloseable {
             case Begun.Full _, Begun.Draining _ -> later(app.id(), FULL, 0, "");
             case Begun.Impossible(var why) -> failed(app.id(), why);
             case Begun.Limited limited ->
-                throw new IllegalStateException("unexpected quota response from the agent: " + limited);
+                throw new IllegalStateException("the agent unexpectedly reported that a quota was exceeded: " + limited);
             case Begun.Waiting waiting ->
-                throw new IllegalStateException("unexpected waiting response from the agent: " + waiting);
+                throw new IllegalStateException("the agent unexpectedly put the start request in the waiting queue: " + waiting);
         }
         return false;
     }

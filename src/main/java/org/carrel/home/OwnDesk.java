@@ -141,8 +141,7 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
             old.arrived(user, entry);
         } catch (IOException silent) {
             log.warn(
-                    "moved a home directory, but could not notify the node it came from; the old"
-                            + " files are still in their original place on that node user={} cause={}",
+                    "moved a home directory, but could not notify the source node;" + " the old files remain on the source node user={} cause={}",
                     user,
                     silent.toString());
         }

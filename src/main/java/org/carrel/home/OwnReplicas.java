@@ -118,7 +118,7 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
                 : sender.isPresent() && sender.equals(home);
         if (!isTheirs)
             return Optional.of(
-                    "according to the receiving node, the home directory of " + user + " is not on the sending node");
+                    "the receiving node has no record that the sending node stores the home directory of " + user);
         if (transfers.values().stream().anyMatch(one -> one.user().equals(user)))
             return Optional.of("the home directory of " + user + " is already being copied");
         if (transfers.size() >= TRANSFERS_MOST)
@@ -143,7 +143,7 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
             String missing = files.receive(user, limits.bytesPerSecond(), from, to);
             list.put(new Replica(user, home, began, missing));
             log.info(
-                    "wrote the replica of a home directory user={} home={} took_ms={} missing=\"{}\"",
+                    "wrote the replica of a home directory user={} home_node={} took_ms={} missing=\"{}\"",
                     user,
                     home,
                     Duration.between(began, time.instant()).toMillis(),
@@ -161,8 +161,7 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
                     old,
                     isAnything ? Optional.of(new Returned(user, old, time.instant(), directory)) : Optional.empty());
             log.info(
-                    "received files from the node that previously stored a"
-                            + " user's home directory user={} from={} differ={}",
+                    "received files from the node that previously stored a" + " user's home directory user={} from={} files_differ={}",
                     user,
                     old,
                     isAnything);
@@ -231,7 +230,7 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
         homes.restored(user);
         list.becomesHome(replica.get());
         log.info(
-                "restored a home directory from its replica user={} from={} at={}",
+                "restored a home directory from its replica user={} from={} replica_time={}",
                 user,
                 replica.get().home(),
                 replica.get().at());
@@ -260,7 +259,7 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
             if (!isHere && !isReplaced) continue;
             list.remove(replica.user());
             files.discard(replica.user());
-            log.info("deleted the replica of a home directory user={} home={}", replica.user(), replica.home());
+            log.info("deleted the replica of a home directory user={} home_node={}", replica.user(), replica.home());
         }
     }
 

@@ -52,7 +52,7 @@ record EngineListing(EngineGuarantees engine, Instant asked, Instant now) {
                 };
             case ENDED ->
                 throw new IllegalStateException(
-                        rentedMachine.token() + " is in the list of existing machines, but its state is terminated");
+                        rentedMachine.token() + " is listed as an existing machine, but its state is terminated");
         };
         return slot.in(next).with(rentedMachine.notes());
     }
