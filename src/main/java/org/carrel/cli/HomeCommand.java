@@ -49,7 +49,7 @@ final class HomeCommand implements Callable<Integer> {
     @Option(
             names = "--of",
             paramLabel = "NODE",
-            description = "With `restore`, restore the home directories of all users whose home directory is on NODE.")
+            description = "Restore every home directory that is stored on NODE. Use only with `restore`.")
     Optional<String> of = Optional.empty();
 
     @Parameters(
@@ -130,10 +130,7 @@ final class HomeCommand implements Callable<Integer> {
                 HomeCopies.newest(home).map(it -> ", with a replica on " + it).orElse("");
         String returned = home.returnedFrom() == null || home.returnedIn() == null
                 ? ""
-                : " The old node " + Formatting.clean(home.returnedFrom())
-                        + " came back with files that differ from the restored"
-                        + " ones. Those files are saved in the folder \"" + Formatting.clean(home.returnedIn())
-                        + "\" in the home directory.";
+                : " The old node " + Formatting.clean(home.returnedFrom()) + " is back online and had files that differ from the restored" + " files. The old node's versions are saved in the folder \"" + Formatting.clean(home.returnedIn()) + "\" in the home directory.";
         return "The home directory of " + user + " is on " + Formatting.clean(home.node()) + copy + "." + returned;
     }
 

@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Example:",
             "  carrel quota                              show your own quota",
-            "  carrel quota --all                        show all; users at a limit first",
+            "  carrel quota --all                        list users, those at a limit first",
             "  carrel quota grant ada +10h --expires 7d  add 10 hours a week, for 7 days",
             "  carrel quota grant ada +2                 allow 2 more sessions at a time",
             "  carrel quota end ada 1f00ba4d             end a temporary increase early"
@@ -51,8 +51,7 @@ final class QuotaCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "[USER | grant USER +TIME|+SESSIONS | end USER GRANT]",
             arity = "0..4",
-            description = "A user name shows that user's quota. `grant` adds a temporary quota"
-                    + " increase, and `end` removes one. Without arguments, show your own quota.")
+            description = "Give a user name to show that user's quota. Use `grant` to add a temporary quota" + " increase, or `end` to remove an increase. Without arguments, the command shows your own" + " quota.")
     List<String> words = List.of();
 
     @Option(

@@ -53,8 +53,7 @@ final class ShareCommand implements Callable<Integer> {
     @Option(
             names = "--for",
             paramLabel = "TIME",
-            description = "Time until the link expires and users who joined lose"
-                    + " access, such as 15m or 2h (default: 1h, maximum: 1d).")
+            description = "Lifetime of the link, such as 15m or 2h (default: 1h, maximum:" + " 1d). When the link expires, users who joined lose access.")
     Optional<String> time = Optional.empty();
 
     @Option(

@@ -62,15 +62,13 @@ final class TunnelCommand implements Callable<Integer> {
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "File that contains the token. The file is read again for each connection (default: the"
-                    + " first available of CARREL_TOKEN_FILE, CARREL_TOKEN and ~/.config/carrel/token).")
+            description = "File that contains the token (default: CARREL_TOKEN_FILE if set, then CARREL_TOKEN," + " then ~/.config/carrel/token). The file is read again for each connection.")
     Optional<Path> tokenFile = Optional.empty();
 
     @Option(
             names = "--ca",
             paramLabel = "FILE",
-            description = "PEM file with the CA certificates to trust. If Carrel's certificate is self-signed,"
-                    + " specify that certificate (default: CARREL_CA if set, otherwise ~/.config/carrel/ca.pem).")
+            description = "PEM file with the CA certificates to trust (default: CARREL_CA if set, otherwise" + " ~/.config/carrel/ca.pem). If Carrel's certificate is self-signed, specify that" + " certificate.")
     Optional<Path> authorities = Optional.empty();
 
     @Option(

@@ -199,8 +199,7 @@ final class MembershipRun {
     /// Ends this run; the next finds the other island remembered.
     private void merge(String where, Island theirs) {
         log.info(
-                "found a group of nodes that split from this cluster or formed separately; this node"
-                        + " will rejoin to merge with that group island={} into={} at={} reachable={}",
+                "found a separate group of cluster nodes; this node will rejoin to merge" + " with that group island={} other_island={} address={} reachable={}",
                 island,
                 theirs.id(),
                 where,
@@ -241,7 +240,7 @@ final class MembershipRun {
             say(others);
             takeOffTheList(members);
             if (parts.settings().address().isEmpty() && !OwnAddress.isOurs(address)) {
-                log.info("this node's address has changed before={}", address.getHostAddress());
+                log.info("this node's address has changed old_address={}", address.getHostAddress());
                 over = true;
             }
         }

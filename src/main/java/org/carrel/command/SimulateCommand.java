@@ -47,8 +47,7 @@ public final class SimulateCommand implements Callable<Integer> {
 
     @Option(
             names = "--table",
-            description = "Print tables that compare strategies for placing sessions, wait times"
-                    + " for services, and strategies for keeping spare machines ready.")
+            description = "Print comparison tables for session placement strategies, service" + " wait times, and strategies for keeping spare machines ready.")
     private boolean table;
 
     @Override

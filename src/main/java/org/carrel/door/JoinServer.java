@@ -118,7 +118,7 @@ public final class JoinServer {
         int before = entryDue();
         if (before >= 0) {
             log.warn(
-                    "rejected a request to join from={} token={} why=\"{}\" unwritten={}",
+                    "rejected a request to join from={} token={} why=\"{}\" suppressed_messages={}",
                     from.getHostAddress(),
                     id,
                     why,

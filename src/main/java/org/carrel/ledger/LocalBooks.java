@@ -228,6 +228,6 @@ public final class LocalBooks implements AutoCloseable {
         long gone = isCopied ? CentralLedger.mark(writing) : version;
         int rows = Versions.forget(writing, before, gone);
         forgot = now;
-        if (rows > 0) log.info("old usage records deleted rows={} kept_days={}", rows, kept.toDays());
+        if (rows > 0) log.info("old usage records deleted rows={} retention_days={}", rows, kept.toDays());
     }
 }

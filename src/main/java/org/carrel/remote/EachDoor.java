@@ -79,7 +79,7 @@ final class EachDoor implements AutoCloseable {
                 if (!doors.contains(door) && !answering.contains(door)) end(door, thread);
             });
         } catch (RuntimeException failed) {
-            log.error("could not update the list of peers for={}", name, failed);
+            log.error("could not update the list of peers task={}", name, failed);
         }
         // a look takes as long as a name's; who closes doesn't wait for it
         if (closed) followed.values().forEach(Thread::interrupt);
@@ -126,7 +126,7 @@ final class EachDoor implements AutoCloseable {
             } catch (IOException | IllegalArgumentException unheard) {
                 if (unheard instanceof Unreachable cause) reachability.failed(door, name, cause);
                 else if (!warned) {
-                    log.warn("could not fetch {} from a peer door={} cause=\"{}\"", name, door, unheard.getMessage());
+                    log.warn("could not fetch {} from a peer address={} cause=\"{}\"", name, door, unheard.getMessage());
                     warned = true;
                 }
                 answering.remove(door);

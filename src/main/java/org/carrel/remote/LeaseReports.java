@@ -60,7 +60,7 @@ final class LeaseReports implements AutoCloseable {
                     byDoor.getOrDefault(door, Set.of()).removeIf(FarLease::isForgotten);
                     if (!failing)
                         log.warn(
-                                "could not report session activity to a node door={} cause=\"{}\"",
+                                "could not report session activity to a node address={} cause=\"{}\"",
                                 door,
                                 unreached.getMessage());
                     failing = true;

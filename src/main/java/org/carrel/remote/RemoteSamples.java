@@ -84,7 +84,7 @@ final class RemoteSamples {
             case "stop" -> new IdleVerdict.Stop(words.reason());
             default ->
                 throw new IllegalArgumentException(
-                        "the node sent an idle check result that this version of Carrel does not recognize");
+                        "the node sent the result of an idle check, but this" + " version of Carrel does not recognize the result");
         };
     }
 
