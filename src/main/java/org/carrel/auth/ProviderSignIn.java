@@ -100,7 +100,7 @@ public final class ProviderSignIn {
             return Optional.of(new Leading(there, cookies));
         } catch (IOException unusable) {
             LOG.warn(
-                    "could not reach identity provider provider={} because=\"{}\"",
+                    "identity provider is unreachable provider={} because=\"{}\"",
                     provider.id(),
                     unusable.getMessage());
             return Optional.empty();

@@ -205,7 +205,7 @@ public final class SignIn {
         try {
             return enrolments.enrol(claims, refreshToken);
         } catch (IOException disk) {
-            LOG.error("could not save new user user={}", shown(claims.username()), disk);
+            LOG.error("could not save a new user's account user={}", shown(claims.username()), disk);
             return new Enrolled.Refused("Your account could not be saved. Contact an administrator.");
         }
     }

@@ -78,7 +78,7 @@ public final class BackupCalendar implements Troubles, AutoCloseable {
             if (isDue()) make();
             return true;
         } catch (IOException | RuntimeException failed) {
-            log.error("could not create backup to={} cause=\"{}\"", plan.to(), failed.toString());
+            log.error("backup failed target_directory={} cause=\"{}\"", plan.to(), failed.toString());
             trouble = Optional.of(new Trouble(
                     "backup",
                     "could not write a backup to " + plan.to() + ": " + why(failed),
@@ -131,8 +131,7 @@ public final class BackupCalendar implements Troubles, AutoCloseable {
                         "backup",
                         "the backup " + file + " is incomplete: " + missing.getFirst()
                                 + (missing.size() == 1 ? "" : ", and " + (missing.size() - 1) + " more"),
-                        "see the log for everything that is missing; after fixing the"
-                                + " cause, create a new backup with: carrel backup FILE"));
+                        "see the log for a full list of what was not backed up. Fix the" + " cause, then create a new backup with: carrel backup FILE"));
         deleteOld();
     }
 

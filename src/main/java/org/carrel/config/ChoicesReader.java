@@ -72,7 +72,7 @@ final class ChoicesReader {
 
     /// One that only the app makes something of.
     private static Option plain(String name) {
-        if (!Choice.isOption(name)) throw new InvalidValueException("must contain names of " + SHAPE, name);
+        if (!Choice.isOption(name)) throw new InvalidValueException("must contain only names that have " + SHAPE, name);
         return new Option(name, name, Audience.EVERYBODY, AppChanges.NONE);
     }
 

@@ -212,9 +212,7 @@ public final class ShinyProxyFile {
         if (behind && everywhere)
             notes.add(
                     port,
-                    "only a reverse proxy on this machine can now reach the portal; if"
-                            + " your proxy runs on another machine or in a container, add its"
-                            + " address to `trusted-proxies` and set `listen: 0.0.0.0:8080`");
+                    "the portal now accepts connections only from this machine, such as from a" + " local reverse proxy. If your proxy runs on another machine or in a container," + " add its address to `trusted-proxies` and set `listen: 0.0.0.0:8080`");
         else if (everywhere)
             notes.add(
                     port,

@@ -102,8 +102,7 @@ final class ShinyServerApps {
         note(
                 said,
                 (site.apps().isEmpty() ? root + " contains no apps yet; apps" : "apps")
-                        + " that you add to this `site_dir` later need their own entry in the `apps`"
-                        + " section; use a reverse proxy to serve static files such as index.html");
+                        + " that you later add to this `site_dir` need their own entry in the `apps`" + " section. To serve static files such as index.html, use a reverse proxy");
         for (Path app : site.apps()) {
             String below = root.relativize(app).toString();
             String address =

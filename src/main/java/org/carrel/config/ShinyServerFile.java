@@ -103,8 +103,7 @@ public final class ShinyServerFile {
                 else if (!first.get().equals(port))
                     note(
                             said,
-                            "port " + port + " was not imported: its apps are now served on port " + first.get()
-                                    + " with all other apps, so anyone who can reach that port can reach them");
+                            "port " + port + " was not imported: its apps are now served on port " + first.get() + " with all other apps. Anyone who can connect to the new port can now reach these apps");
             }
         yaml.value("listen", "127.0.0.1:" + first.orElse(USUAL_PORT));
         yaml.list("trusted-proxies", List.of("127.0.0.1"));

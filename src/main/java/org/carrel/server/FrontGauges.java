@@ -27,7 +27,7 @@ final class FrontGauges {
 
     static void bind(Metrics metrics, ChildKeeper children) {
         String name = "carrel_front_computations_ended";
-        String help = "R processes, each started for one client connection, that this node terminated";
+        String help = "Per-connection R processes that this node terminated";
         metrics.counter(name, help, Map.of("reason", "client-gone"), children::ended);
         metrics.counter(name, help, Map.of("reason", "by-hand"), children::endedByHand);
     }

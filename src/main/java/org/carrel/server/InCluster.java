@@ -82,8 +82,7 @@ final class InCluster implements Members, AutoCloseable {
                 () -> membership.isMember() ? 1 : 0);
         metrics.counter(
                 "carrel_cluster_candidates_passed_over",
-                "Possible peers that node discovery found but ignored,"
-                        + " because a limit on their number was reached",
+                "Discovered peer candidates that were ignored because" + " the maximum number of candidates was reached",
                 Map.of(),
                 membership::passedOver);
     }

@@ -110,8 +110,7 @@ final class PoolSide implements Pools, AutoCloseable {
         }
         byte[] seed = Files.readAllBytes(file);
         if (seed.length != OrderKey.SEED_BYTES)
-            throw new IOException(file + " is damaged. It holds the only key that the running pool machines accept;"
-                    + " restore the file from a backup, or delete it and terminate those machines");
+            throw new IOException(file + " is damaged. This file holds the only key that can access the running pool machines." + " Restore the file from a backup, or delete the file and terminate those machines");
         return seed;
     }
 
@@ -124,7 +123,7 @@ final class PoolSide implements Pools, AutoCloseable {
                 } catch (IOException | RuntimeException failed) {
                     failure = Optional.of(String.valueOf(failed.getMessage()));
                     log.error(
-                            "could not start managing pools, will retry again_in={} cause=\"{}\"",
+                            "could not start managing pools, will retry retry_delay={} cause=\"{}\"",
                             AGAIN,
                             failed.getMessage());
                     Thread.sleep(AGAIN);

@@ -72,7 +72,7 @@ public final class ServerProcess {
                 server.awaitQuietFronts(drain);
                 int left = server.agent().stopAll(new End.Stopped("the end of this node"), FAREWELL);
                 if (left > 0)
-                    log.warn("some sessions did not stop in time left={} waited_s={}", left, FAREWELL.toSeconds());
+                    log.warn("some sessions did not stop before the timeout still_running={} timeout_s={}", left, FAREWELL.toSeconds());
             }
         };
     }
@@ -238,7 +238,7 @@ public final class ServerProcess {
             } catch (IOException failed) {
                 if (tries == BACK_TRIES) throw failed;
                 log.error(
-                        "could not resume serving after a failed hot restart, will retry tries={} cause=\"{}\"",
+                        "could not resume serving after a failed hot restart, will retry attempts={} cause=\"{}\"",
                         tries,
                         failed.getMessage());
                 TimeUnit.SECONDS.sleep(1);
@@ -267,7 +267,7 @@ public final class ServerProcess {
             }
             left.closeRest();
         });
-        log.info("hot restart rolled back connections={}", hotRestart.parcels().size());
+        log.info("rolled back the hot restart connections={}", hotRestart.parcels().size());
         return server;
     }
 }

@@ -47,7 +47,7 @@ public final class StartupChecks {
         settings.providers().forEach(StartupChecks::service);
         settings.pamService()
                 .flatMap(ProcessLauncher::withoutPam)
-                .ifPresent(why -> log.warn("sessions cannot be started under Linux accounts because=\"{}\"", why));
+                .ifPresent(why -> log.warn("cannot start sessions under users' Linux accounts cause=\"{}\"", why));
     }
 
     /// No reason not to start: others can sign in, and sessions may run.

@@ -35,7 +35,7 @@ record Credentials(PrivateKey key, X509Certificate certificate, Optional<Peer> s
             byte[] pem = SecretFiles.read(file);
             Credentials found = new Credentials(Pem.key(pem, file), Pem.certificate(pem, file));
             Optional<String> unfit = found.unfit(cluster.certificate(), node);
-            unfit.ifPresent(why -> log.info("discarded this node's stored certificate why=\"{}\"", why));
+            unfit.ifPresent(why -> log.info("discarded this node's stored certificate reason=\"{}\"", why));
             return unfit.isPresent() ? Optional.empty() : Optional.of(found);
         } catch (IOException damaged) {
             // nothing hangs on it where it can be made anew from the cluster's key

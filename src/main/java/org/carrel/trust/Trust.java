@@ -188,7 +188,7 @@ public final class Trust implements AutoCloseable {
         } catch (IOException | RuntimeException failed) {
             if (!renewalFails)
                 log.error(
-                        "could not renew node certificate until={} cause=\"{}\" next=\"{}\"",
+                        "could not renew this node's certificate valid_until={} cause=\"{}\" next=\"{}\"",
                         validUntil(),
                         failed.toString(),
                         key.canSign()
@@ -211,7 +211,7 @@ public final class Trust implements AutoCloseable {
                             + " not have the roles that this node requested"));
         fresh.keep(directory);
         log.info(
-                "another node renewed this node's certificate roles={} until={}",
+                "another node renewed this node's certificate roles={} valid_until={}",
                 words(fresh.roles()),
                 signed.getNotAfter().toInstant());
         return fresh;

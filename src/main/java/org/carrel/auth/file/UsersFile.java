@@ -133,7 +133,7 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
                     "could not read the users file, so the previously loaded users stay in effect: "
                             + sentence(trouble));
             if (!unreadable.equals(Optional.of(fault)))
-                LOG.error("could not load the users file file={} {}", file, fault.what());
+                LOG.error("could not load the users file path={} {}", file, fault.what());
             unreadable = Optional.of(fault);
         }
     }
