@@ -134,7 +134,8 @@ final class Journal {
                     Files.readString(epochFile, StandardCharsets.US_ASCII).trim());
         } catch (NoSuchFileException e) {
             log.info(
-                    "the file that counts this node's restarts was not found;" + " assuming that the node is starting for the first time file={}",
+                    "the file that counts this node's restarts was not found;"
+                            + " assuming that the node is starting for the first time file={}",
                     epochFile);
         } catch (IOException | NumberFormatException e) {
             log.warn(

@@ -50,7 +50,8 @@ final class NodeDrain {
             agentParts.journal().drained(on);
         } catch (IOException e) {
             log.error(
-                    "could not save this node's drain state; the change will be" + " lost when Carrel restarts node={} draining={} cause={}",
+                    "could not save this node's drain state; the change will be"
+                            + " lost when Carrel restarts node={} draining={} cause={}",
                     agentParts.settings().node(),
                     on,
                     e.toString());

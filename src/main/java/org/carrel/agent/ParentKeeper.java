@@ -225,7 +225,10 @@ final class ParentKeeper implements Troubles, AutoCloseable {
                         && begun(one).isBefore(served))
                 .isEmpty();
         if (needed || parent.state() instanceof Draining) return;
-        log.info("stopping a parent process that is no longer needed for forking sessions app={} session={}", parent.app(), parent.id());
+        log.info(
+                "stopping a parent process that is no longer needed for forking sessions app={} session={}",
+                parent.app(),
+                parent.id());
         node.stop(parent.id(), OUT_OF_DATE);
     }
 
@@ -258,11 +261,13 @@ final class ParentKeeper implements Troubles, AutoCloseable {
             case Begun.Existing(var session) -> began(app.id(), last, session);
             case Begun.Full(var shortage, var later) -> failed(app.id(), last, List.of(shortage));
             case Begun.Limited limited ->
-                throw new IllegalStateException("the agent unexpectedly reported that a quota was exceeded: " + limited);
+                throw new IllegalStateException(
+                        "the agent unexpectedly reported that a quota was exceeded: " + limited);
             case Begun.Draining() -> {}
             case Begun.Impossible(var cause) -> failed(app.id(), last, List.of(cause));
             case Begun.Waiting waiting ->
-                throw new IllegalStateException("the agent unexpectedly put the start request in the waiting queue: " + waiting);
+                throw new IllegalStateException(
+                        "the agent unexpectedly put the start request in the waiting queue: " + waiting);
         }
     }
 

@@ -108,11 +108,13 @@ final class ServiceCopy {
             case Begun.Existing(var session) -> live = Optional.of(session);
             case Begun.Full(var shortage, var later) -> failed(shortage);
             case Begun.Limited limited ->
-                throw new IllegalStateException("the agent unexpectedly reported that a quota was exceeded: " + limited);
+                throw new IllegalStateException(
+                        "the agent unexpectedly reported that a quota was exceeded: " + limited);
             case Begun.Draining() -> later("the node is being drained", Level.INFO);
             case Begun.Impossible(var cause) -> failed(cause);
             case Begun.Waiting waiting ->
-                throw new IllegalStateException("the agent unexpectedly put the start request in the waiting queue: " + waiting);
+                throw new IllegalStateException(
+                        "the agent unexpectedly put the start request in the waiting queue: " + waiting);
         }
     }
 

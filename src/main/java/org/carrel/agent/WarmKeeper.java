@@ -279,9 +279,11 @@ final class WarmKeeper implements Troubles, AutoCloseable {
             case Begun.Full _, Begun.Draining _ -> later(app.id(), FULL, 0, "");
             case Begun.Impossible(var why) -> failed(app.id(), why);
             case Begun.Limited limited ->
-                throw new IllegalStateException("the agent unexpectedly reported that a quota was exceeded: " + limited);
+                throw new IllegalStateException(
+                        "the agent unexpectedly reported that a quota was exceeded: " + limited);
             case Begun.Waiting waiting ->
-                throw new IllegalStateException("the agent unexpectedly put the start request in the waiting queue: " + waiting);
+                throw new IllegalStateException(
+                        "the agent unexpectedly put the start request in the waiting queue: " + waiting);
         }
         return false;
     }

@@ -131,7 +131,8 @@ public final class BackupCalendar implements Troubles, AutoCloseable {
                         "backup",
                         "the backup " + file + " is incomplete: " + missing.getFirst()
                                 + (missing.size() == 1 ? "" : ", and " + (missing.size() - 1) + " more"),
-                        "see the log for a full list of what was not backed up. Fix the" + " cause, then create a new backup with: carrel backup FILE"));
+                        "see the log for a full list of what was not backed up. Fix the"
+                                + " cause, then create a new backup with: carrel backup FILE"));
         deleteOld();
     }
 

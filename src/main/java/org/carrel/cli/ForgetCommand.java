@@ -23,7 +23,9 @@ import picocli.CommandLine.Parameters;
             "Remove a node from the cluster, or revoke its access.",
             "Without options, this command removes the node from the node list"
                     + " on all other nodes. Use it when a node is permanently gone.",
-            "With --revoke, the other nodes also refuse connections from the removed node" + " immediately, even if it is still running. If the revoked node has a copy of the" + " cluster key, create a new key. Otherwise the node could rejoin under a new identity."
+            "With --revoke, the other nodes also refuse connections from the removed node"
+                    + " immediately, even if it is still running. If the revoked node has a copy of the"
+                    + " cluster key, create a new key. Otherwise the node could rejoin under a new identity."
         },
         footer = {
             "",

@@ -130,7 +130,10 @@ final class HomeCommand implements Callable<Integer> {
                 HomeCopies.newest(home).map(it -> ", with a replica on " + it).orElse("");
         String returned = home.returnedFrom() == null || home.returnedIn() == null
                 ? ""
-                : " The old node " + Formatting.clean(home.returnedFrom()) + " is back online and had files that differ from the restored" + " files. The old node's versions are saved in the folder \"" + Formatting.clean(home.returnedIn()) + "\" in the home directory.";
+                : " The old node " + Formatting.clean(home.returnedFrom())
+                        + " is back online and had files that differ from the restored"
+                        + " files. The old node's versions are saved in the folder \""
+                        + Formatting.clean(home.returnedIn()) + "\" in the home directory.";
         return "The home directory of " + user + " is on " + Formatting.clean(home.node()) + copy + "." + returned;
     }
 

@@ -55,7 +55,8 @@ final class NoticeCommand implements Callable<Integer> {
 
     @Option(
             names = "--end",
-            description = "Remove the notice that was set with this command. Notices" + " defined in the settings file are not affected.")
+            description = "Remove the notice that was set with this command. Notices"
+                    + " defined in the settings file are not affected.")
     boolean end;
 
     NoticeCommand(CommandEnvironment environment) {

@@ -51,7 +51,9 @@ final class QuotaCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "[USER | grant USER +TIME|+SESSIONS | end USER GRANT]",
             arity = "0..4",
-            description = "Give a user name to show that user's quota. Use `grant` to add a temporary quota" + " increase, or `end` to remove an increase. Without arguments, the command shows your own" + " quota.")
+            description = "Give a user name to show that user's quota. Use `grant` to add a temporary quota"
+                    + " increase, or `end` to remove an increase. Without arguments, the command shows your own"
+                    + " quota.")
     List<String> words = List.of();
 
     @Option(

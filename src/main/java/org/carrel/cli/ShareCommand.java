@@ -53,7 +53,8 @@ final class ShareCommand implements Callable<Integer> {
     @Option(
             names = "--for",
             paramLabel = "TIME",
-            description = "Lifetime of the link, such as 15m or 2h (default: 1h, maximum:" + " 1d). When the link expires, users who joined lose access.")
+            description = "Lifetime of the link, such as 15m or 2h (default: 1h, maximum:"
+                    + " 1d). When the link expires, users who joined lose access.")
     Optional<String> time = Optional.empty();
 
     @Option(

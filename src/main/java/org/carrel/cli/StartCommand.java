@@ -80,7 +80,8 @@ final class StartCommand implements Callable<Integer> {
     @Option(
             names = "--instead",
             paramLabel = "ID|APP",
-            description = "Stop one of your running sessions before starting the new session, for" + " example to stay within your session limit. Unsaved work is lost.")
+            description = "Stop one of your running sessions before starting the new session, for"
+                    + " example to stay within your session limit. Unsaved work is lost.")
     Optional<String> instead = Optional.empty();
 
     @Option(

@@ -62,13 +62,16 @@ final class TunnelCommand implements Callable<Integer> {
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "File that contains the token (default: CARREL_TOKEN_FILE if set, then CARREL_TOKEN," + " then ~/.config/carrel/token). The file is read again for each connection.")
+            description = "File that contains the token (default: CARREL_TOKEN_FILE if set, then CARREL_TOKEN,"
+                    + " then ~/.config/carrel/token). The file is read again for each connection.")
     Optional<Path> tokenFile = Optional.empty();
 
     @Option(
             names = "--ca",
             paramLabel = "FILE",
-            description = "PEM file with the CA certificates to trust (default: CARREL_CA if set, otherwise" + " ~/.config/carrel/ca.pem). If Carrel's certificate is self-signed, specify that" + " certificate.")
+            description = "PEM file with the CA certificates to trust (default: CARREL_CA if set, otherwise"
+                    + " ~/.config/carrel/ca.pem). If Carrel's certificate is self-signed, specify that"
+                    + " certificate.")
     Optional<Path> authorities = Optional.empty();
 
     @Option(

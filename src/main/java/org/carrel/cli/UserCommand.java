@@ -209,7 +209,8 @@ final class UserCommand implements Runnable {
             name = "invite",
             description = {
                 "Create a password reset link for a user, or a sign-up link for a class of students.",
-                "With --group, anyone who has the link can create an account in that" + " group. The option --places sets the maximum number of members.",
+                "With --group, anyone who has the link can create an account in that"
+                        + " group. The option --places sets the maximum number of members.",
                 "With --group and --end, revoke all existing sign-up links for that group."
             },
             footer = {

@@ -199,7 +199,8 @@ final class MembershipRun {
     /// Ends this run; the next finds the other island remembered.
     private void merge(String where, Island theirs) {
         log.info(
-                "found a separate group of cluster nodes; this node will rejoin to merge" + " with that group island={} other_island={} address={} reachable={}",
+                "found a separate group of cluster nodes; this node will rejoin to merge"
+                        + " with that group island={} other_island={} address={} reachable={}",
                 island,
                 theirs.id(),
                 where,

@@ -116,7 +116,9 @@ public final class DemoCommand implements Callable<Integer> {
             paramLabel = "SECONDS",
             arity = "0..1",
             fallbackValue = "10",
-            description = "Test crash recovery by killing Carrel with SIGKILL at this" + " interval (default: ${FALLBACK-VALUE} seconds). The demo" + " restarts Carrel each time and reports which sessions survived.")
+            description = "Test crash recovery by killing Carrel with SIGKILL at this"
+                    + " interval (default: ${FALLBACK-VALUE} seconds). The demo"
+                    + " restarts Carrel each time and reports which sessions survived.")
     private @Nullable Integer killUs;
 
     @Option(

@@ -47,7 +47,8 @@ public final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--also",
             paramLabel = "NAME",
-            description = "Also restore the users' files and the usage ledger of another node in the backup. Use" + " this option if that node will not be restored on its own machine. Can be repeated.")
+            description = "Also restore the users' files and the usage ledger of another node in the backup. Use"
+                    + " this option if that node will not be restored on its own machine. Can be repeated.")
     private List<String> others = List.of();
 
     @Option(

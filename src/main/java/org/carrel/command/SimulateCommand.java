@@ -47,7 +47,8 @@ public final class SimulateCommand implements Callable<Integer> {
 
     @Option(
             names = "--table",
-            description = "Print comparison tables for session placement strategies, service" + " wait times, and strategies for keeping spare machines ready.")
+            description = "Print comparison tables for session placement strategies, service"
+                    + " wait times, and strategies for keeping spare machines ready.")
     private boolean table;
 
     @Override

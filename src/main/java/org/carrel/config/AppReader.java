@@ -178,7 +178,8 @@ final class AppReader {
         if (section.has("choices") && (service.isPresent() || attachment.isPresent()))
             section.error(
                     "choices",
-                    "cannot be used for a service or for an app with the `rserver`" + " setting, because users do not start their own process for such apps");
+                    "cannot be used for a service or for an app with the `rserver`"
+                            + " setting, because users do not start their own process for such apps");
         for (String key : List.of("choices", "gpus"))
             if (section.has(key) && !isOnesOwn)
                 section.error(

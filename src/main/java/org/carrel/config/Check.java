@@ -258,7 +258,8 @@ public final class Check {
             if (Instant.now().plus(SOON).isAfter(ends))
                 findings.warning(
                         SourcePosition.of(tls.certificate().toString()),
-                        "the certificate expires at " + ends + "; renew it before then. Carrel loads the new certificate without a restart");
+                        "the certificate expires at " + ends
+                                + "; renew it before then. Carrel loads the new certificate without a restart");
         } catch (ServerKey.UnusableException unusable) {
             findings.error(SourcePosition.of(unusable.file().toString()), unusable.why());
         }

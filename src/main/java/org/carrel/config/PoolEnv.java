@@ -133,7 +133,8 @@ public final class PoolEnv {
         yaml.value("listen", "127.0.0.1:" + port.get());
         note(
                 "PORT",
-                "is now reachable only from this machine. The old proxy accepted plain HTTP from any" + " machine; for remote access, set up `tls` or a reverse proxy (`trusted-proxies`)");
+                "is now reachable only from this machine. The old proxy accepted plain HTTP from any"
+                        + " machine; for remote access, set up `tls` or a reverse proxy (`trusted-proxies`)");
     }
 
     private void web(YamlText yaml) {

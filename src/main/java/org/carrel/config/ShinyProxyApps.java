@@ -26,9 +26,14 @@ final class ShinyProxyApps {
     private static final String NO_ADMINS = "admin-group";
     static final String GROUP = "a group of this user was not imported: group names must"
             + " have 1 to 64 characters (letters, digits and _ . @ -)";
-    static final String HEARTBEAT = "heartbeat-timeout was not imported: a session keeps running after the user closes all" + " of the app's browser tabs. The session stops after 2 hours without user activity or" + " computation. To change this timeout, set `idle` for the app, such as idle: 30m";
+    static final String HEARTBEAT =
+            "heartbeat-timeout was not imported: a session keeps running after the user closes all"
+                    + " of the app's browser tabs. The session stops after 2 hours without user activity or"
+                    + " computation. To change this timeout, set `idle` for the app, such as idle: 30m";
     static final String VISITORS_HEARTBEAT =
-            "heartbeat-timeout was not imported: an anonymous visitor's session stops one minute" + " after the visitor closes all of the app's browser tabs, or after 15 minutes of" + " inactivity. To change the inactivity timeout, set `idle` for the app, such as idle: 1h";
+            "heartbeat-timeout was not imported: an anonymous visitor's session stops one minute"
+                    + " after the visitor closes all of the app's browser tabs, or after 15 minutes of"
+                    + " inactivity. To change the inactivity timeout, set `idle` for the app, such as idle: 1h";
 
     private static final String EXPRESSION_OF_USER =
             "#\\{\\s*proxy\\.(userId|getRuntimeValue\\(['\"]SHINYPROXY_USERNAME['\"]\\))\\s*}";

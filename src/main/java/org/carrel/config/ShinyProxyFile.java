@@ -212,7 +212,9 @@ public final class ShinyProxyFile {
         if (behind && everywhere)
             notes.add(
                     port,
-                    "the portal now accepts connections only from this machine, such as from a" + " local reverse proxy. If your proxy runs on another machine or in a container," + " add its address to `trusted-proxies` and set `listen: 0.0.0.0:8080`");
+                    "the portal now accepts connections only from this machine, such as from a"
+                            + " local reverse proxy. If your proxy runs on another machine or in a container,"
+                            + " add its address to `trusted-proxies` and set `listen: 0.0.0.0:8080`");
         else if (everywhere)
             notes.add(
                     port,

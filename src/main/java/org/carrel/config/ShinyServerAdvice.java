@@ -19,7 +19,9 @@ final class ShinyServerAdvice {
 
     private static final String LOGS = "was not imported: use `carrel logs` to view a session's output";
     private static final String SOCKJS = "is not supported: pages always connect to their app with WebSockets";
-    private static final String HOMES = "was not imported: to keep serving an app that is in a user's home directory, add" + " the app to the `apps` section with a path that other accounts can read";
+    private static final String HOMES =
+            "was not imported: to keep serving an app that is in a user's home directory, add"
+                    + " the app to the `apps` section with a path that other accounts can read";
     private static final String SIGN_IN =
             "was not imported: add users with `carrel user add NAME`, or set up sign-in.providers";
 

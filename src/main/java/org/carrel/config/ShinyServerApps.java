@@ -102,7 +102,8 @@ final class ShinyServerApps {
         note(
                 said,
                 (site.apps().isEmpty() ? root + " contains no apps yet; apps" : "apps")
-                        + " that you later add to this `site_dir` need their own entry in the `apps`" + " section. To serve static files such as index.html, use a reverse proxy");
+                        + " that you later add to this `site_dir` need their own entry in the `apps`"
+                        + " section. To serve static files such as index.html, use a reverse proxy");
         for (Path app : site.apps()) {
             String below = root.relativize(app).toString();
             String address =

@@ -103,7 +103,8 @@ public final class ShinyServerFile {
                 else if (!first.get().equals(port))
                     note(
                             said,
-                            "port " + port + " was not imported: its apps are now served on port " + first.get() + " with all other apps. Anyone who can connect to the new port can now reach these apps");
+                            "port " + port + " was not imported: its apps are now served on port " + first.get()
+                                    + " with all other apps. Anyone who can connect to the new port can now reach these apps");
             }
         yaml.value("listen", "127.0.0.1:" + first.orElse(USUAL_PORT));
         yaml.list("trusted-proxies", List.of("127.0.0.1"));

@@ -141,7 +141,8 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
             old.arrived(user, entry);
         } catch (IOException silent) {
             log.warn(
-                    "moved a home directory, but could not notify the source node;" + " the old files remain on the source node user={} cause={}",
+                    "moved a home directory, but could not notify the source node;"
+                            + " the old files remain on the source node user={} cause={}",
                     user,
                     silent.toString());
         }

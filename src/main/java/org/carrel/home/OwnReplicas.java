@@ -161,7 +161,8 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
                     old,
                     isAnything ? Optional.of(new Returned(user, old, time.instant(), directory)) : Optional.empty());
             log.info(
-                    "received files from the node that previously stored a" + " user's home directory user={} from={} files_differ={}",
+                    "received files from the node that previously stored a"
+                            + " user's home directory user={} from={} files_differ={}",
                     user,
                     old,
                     isAnything);

@@ -97,9 +97,7 @@ final class AdoptedMachines {
 
     private void end(SlotToken token, String why) throws IOException {
         log.info(
-                "terminated a machine that Carrel took over from the previous service token={} why=\"{}\"",
-                token,
-                why);
+                "terminated a machine that Carrel took over from the previous service token={} why=\"{}\"", token, why);
         engine.terminate(token);
     }
 

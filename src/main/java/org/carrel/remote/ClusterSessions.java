@@ -64,7 +64,10 @@ public final class ClusterSessions implements Sessions {
         try {
             return there.get().share(id, by, change);
         } catch (IOException unheard) {
-            log.warn("could not change the sharing settings of a session session={} cause=\"{}\"", id, unheard.getMessage());
+            log.warn(
+                    "could not change the sharing settings of a session session={} cause=\"{}\"",
+                    id,
+                    unheard.getMessage());
             return new SharingAnswer.Refused(
                     "the session's server is not responding or runs an older version of Carrel; try again later");
         }

@@ -126,7 +126,8 @@ final class EachDoor implements AutoCloseable {
             } catch (IOException | IllegalArgumentException unheard) {
                 if (unheard instanceof Unreachable cause) reachability.failed(door, name, cause);
                 else if (!warned) {
-                    log.warn("could not fetch {} from a peer address={} cause=\"{}\"", name, door, unheard.getMessage());
+                    log.warn(
+                            "could not fetch {} from a peer address={} cause=\"{}\"", name, door, unheard.getMessage());
                     warned = true;
                 }
                 answering.remove(door);

@@ -42,7 +42,8 @@ final class AuditResources {
                 .parameter(
                         "user",
                         Type.TEXT,
-                        "return only actions that were performed by this user," + " or that affected this user or their sessions")
+                        "return only actions that were performed by this user,"
+                                + " or that affected this user or their sessions")
                 .parameter(
                         "what",
                         Type.TEXT,

@@ -104,7 +104,10 @@ final class NodeResources {
                 Route.get(ApiWords.TIMELINE, "timeline", "List recent node events, newest first")
                         .answers(200, new Shape.ListOf(HappenedInfo.class), "at most " + NodeTimeline.MOST + " events")
                         .by(_ -> ApiCall.json(200, new Items<>(nodeTimeline.happened()))),
-                Route.get(ApiWords.GUESTS, "listGuests", "List users who are working directly on the nodes, outside of Carrel sessions")
+                Route.get(
+                                ApiWords.GUESTS,
+                                "listGuests",
+                                "List users who are working directly on the nodes, outside of Carrel sessions")
                         .to(Access.ADMIN)
                         .answers(
                                 200,

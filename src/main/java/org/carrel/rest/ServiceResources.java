@@ -83,7 +83,8 @@ final class ServiceResources {
                         .fails(404, "the service does not exist")
                         .fails(
                                 409,
-                                "this node is already scaling the service, or the number" + " of replicas is fixed by the setting `per-node`")
+                                "this node is already scaling the service, or the number"
+                                        + " of replicas is fixed by the setting `per-node`")
                         .fails(429, "too many event streams are open")
                         .by(this::launch));
     }

@@ -95,7 +95,8 @@ final class SessionResources {
                         .parameter(
                                 "all",
                                 Type.YES_OR_NO,
-                                "include the sessions of all users (administrators only); an app's" + " managers can also use this parameter if they specify 'app'")
+                                "include the sessions of all users (administrators only); an app's"
+                                        + " managers can also use this parameter if they specify 'app'")
                         .answers(200, new Shape.ListOf(SessionInfo.class), "the sessions")
                         .by(this::list),
                 Route.post(
@@ -196,7 +197,8 @@ final class SessionResources {
         if (apiCall.request().proof() == Proof.LOCAL)
             throw apiCall.refuse(
                     403,
-                    "this request requires a user identity, which the node's local" + " socket does not provide; send a token that belongs to a user");
+                    "this request requires a user identity, which the node's local"
+                            + " socket does not provide; send a token that belongs to a user");
         StartRequest wanted = apiCall.body(StartRequest.class);
         SessionKey key = key(wanted.app(), wanted.name(), apiCall, appCatalog);
         SessionRequest request = wanted(key, wanted, apiCall);

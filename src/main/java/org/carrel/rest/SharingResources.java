@@ -151,7 +151,8 @@ final class SharingResources {
         if (apiCall.asker().user() instanceof UserId user) return user;
         throw apiCall.refuse(
                 403,
-                "this request requires a user identity, which the node's local" + " socket does not provide; send a token that belongs to a user");
+                "this request requires a user identity, which the node's local"
+                        + " socket does not provide; send a token that belongs to a user");
     }
 
     private static UserId user(ApiCall apiCall) {

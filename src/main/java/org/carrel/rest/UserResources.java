@@ -62,7 +62,8 @@ final class UserResources {
                 Route.post(
                                 ApiWords.USERS,
                                 "addUser",
-                                "Add a user, either with a password or with an" + " invitation link that lets the user set a password")
+                                "Add a user, either with a password or with an"
+                                        + " invitation link that lets the user set a password")
                         .to(Access.ADMIN_PASSWORD)
                         .takes(NewUserRequest.class)
                         .answers(

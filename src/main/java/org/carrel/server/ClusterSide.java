@@ -276,7 +276,10 @@ final class ClusterSide implements AutoCloseable {
         Path aside = ledger.resolve("ledger.of-" + other);
         if (Books.layAside(ledger, aside))
             log.warn(
-                    "this disk appears to be a copy of another node's disk. That node's usage ledger" + " was moved to a separate directory to avoid counting its usage twice. If the" + " disk was moved here rather than copied, stop Carrel and move the ledger files" + " back to their original directory. current_directory={} original_directory={}",
+                    "this disk appears to be a copy of another node's disk. That node's usage ledger"
+                            + " was moved to a separate directory to avoid counting its usage twice. If the"
+                            + " disk was moved here rather than copied, stop Carrel and move the ledger files"
+                            + " back to their original directory. current_directory={} original_directory={}",
                     aside,
                     ledger);
         return me;

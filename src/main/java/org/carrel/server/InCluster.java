@@ -82,7 +82,8 @@ final class InCluster implements Members, AutoCloseable {
                 () -> membership.isMember() ? 1 : 0);
         metrics.counter(
                 "carrel_cluster_candidates_passed_over",
-                "Discovered peer candidates that were ignored because" + " the maximum number of candidates was reached",
+                "Discovered peer candidates that were ignored because"
+                        + " the maximum number of candidates was reached",
                 Map.of(),
                 membership::passedOver);
     }

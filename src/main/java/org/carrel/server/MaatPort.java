@@ -110,7 +110,7 @@ final class MaatPort implements AutoCloseable {
                 face::hasty);
         metrics.gauge(
                 "carrel.maat.waiting",
-                "Users sent to this node by a load balancer who are" + " still waiting for their process to start",
+                "Users sent to this node by a load balancer who are still waiting for their process to start",
                 Map.of(),
                 face::waiting);
     }

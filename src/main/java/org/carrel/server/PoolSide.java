@@ -110,7 +110,9 @@ final class PoolSide implements Pools, AutoCloseable {
         }
         byte[] seed = Files.readAllBytes(file);
         if (seed.length != OrderKey.SEED_BYTES)
-            throw new IOException(file + " is damaged. This file holds the only key that can access the running pool machines." + " Restore the file from a backup, or delete the file and terminate those machines");
+            throw new IOException(
+                    file + " is damaged. This file holds the only key that can access the running pool machines."
+                            + " Restore the file from a backup, or delete the file and terminate those machines");
         return seed;
     }
 

@@ -72,7 +72,10 @@ public final class ServerProcess {
                 server.awaitQuietFronts(drain);
                 int left = server.agent().stopAll(new End.Stopped("the end of this node"), FAREWELL);
                 if (left > 0)
-                    log.warn("some sessions did not stop before the timeout still_running={} timeout_s={}", left, FAREWELL.toSeconds());
+                    log.warn(
+                            "some sessions did not stop before the timeout still_running={} timeout_s={}",
+                            left,
+                            FAREWELL.toSeconds());
             }
         };
     }
@@ -267,7 +270,9 @@ public final class ServerProcess {
             }
             left.closeRest();
         });
-        log.info("rolled back the hot restart connections={}", hotRestart.parcels().size());
+        log.info(
+                "rolled back the hot restart connections={}",
+                hotRestart.parcels().size());
         return server;
     }
 }

@@ -182,7 +182,11 @@ public final class ShutOutList {
             if (!isSigned(word))
                 throw new IllegalArgumentException(
                         "the revocation entry for " + word.node() + " is not signed with the cluster key");
-        if (!take(news)) log.error("could not apply all node revocations, because the" + " list of revoked nodes is full max_entries={}", MOST);
+        if (!take(news))
+            log.error(
+                    "could not apply all node revocations, because the"
+                            + " list of revoked nodes is full max_entries={}",
+                    MOST);
     }
 
     private boolean isNews(Word word) {

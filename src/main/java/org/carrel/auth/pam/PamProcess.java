@@ -151,7 +151,9 @@ public final class PamProcess implements AutoCloseable {
             asked.clear();
         }
         if (!unanswered.isEmpty())
-            LOG.warn("the PAM helper process exited before it finished responding unanswered_requests={}", unanswered.size());
+            LOG.warn(
+                    "the PAM helper process exited before it finished responding unanswered_requests={}",
+                    unanswered.size());
         for (CompletableFuture<PamAnswer> each : unanswered)
             each.completeExceptionally(new IOException("no response from PAM"));
     }

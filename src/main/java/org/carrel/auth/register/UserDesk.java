@@ -81,7 +81,8 @@ public final class UserDesk {
                 new Outcome.Refused(name + " is defined in the users file on " + at
                         + "; choose a different name, or import that file with `carrel user import`");
             case Standing.Untold(var by) ->
-                new Outcome.Refused(by + " did not respond to a request for the names in its users" + " file; try again in a moment, or upgrade that node");
+                new Outcome.Refused(by + " did not respond to a request for the names in its users"
+                        + " file; try again in a moment, or upgrade that node");
         };
     }
 

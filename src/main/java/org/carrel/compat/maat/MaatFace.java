@@ -72,7 +72,7 @@ public final class MaatFace implements Handler {
         if (!from.isLoopbackAddress() && !rules.mayAsk().test(from)) {
             strangers.increment();
             sayNow(
-                    "maat request refused because the client's IP" + " address is not allowed from={} total_refused={}",
+                    "maat request refused because the client's IP address is not allowed from={} total_refused={}",
                     from.getHostAddress(),
                     strangers.sum());
             return Answer.text(403, "403: your IP address is not listed in the faces.maat.from setting\n");

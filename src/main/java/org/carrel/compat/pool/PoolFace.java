@@ -117,8 +117,7 @@ public final class PoolFace implements Handler {
                             asked,
                             asked.text("purpose")
                                     .orElseThrow(() -> new Refused(
-                                            400,
-                                            "purpose: is required; specify the purpose or the name of a pool")));
+                                            400, "purpose: is required; specify the purpose or the name of a pool")));
                 case "GET_STATUS" -> status(asked);
                 case "DELETE" -> delete(asked);
                 default -> throw new Refused(400, "command: must be REQUEST_RSTUDIO, REQUEST, GET_STATUS or DELETE");

@@ -24,10 +24,11 @@ public record EngineGuarantees(Duration round, Duration lag) {
     public EngineGuarantees {
         require(
                 lag.toSeconds() >= 1,
-                "`lag` must be at least 1 s; it is the time that a" + " cloud provider may take to list a new machine");
+                "`lag` must be at least 1 s; it is the time that a cloud provider may take to list a new machine");
         require(
                 round.compareTo(lag.multipliedBy(2)) > 0,
-                "`round` (how long the cloud provider remembers a launch request) must be" + " more than twice `lag` (how long it may take to list a new machine)");
+                "`round` (how long the cloud provider remembers a launch request) must be"
+                        + " more than twice `lag` (how long it may take to list a new machine)");
     }
 
     /// The same, with another lag.

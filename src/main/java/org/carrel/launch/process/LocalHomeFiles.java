@@ -126,7 +126,8 @@ final class LocalHomeFiles implements HomeFiles {
             String otherwise = "could not read all files of the user " + user;
             int status = tar.status(otherwise);
             if (status > worst) throw tar.failure(otherwise, status);
-            if (status != 0) log.info("some of a user's files changed while tar was reading them tar_output=\"{}\"", tar.said());
+            if (status != 0)
+                log.info("some of a user's files changed while tar was reading them tar_output=\"{}\"", tar.said());
         }
     }
 

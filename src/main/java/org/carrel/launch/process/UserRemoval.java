@@ -38,10 +38,7 @@ record UserRemoval(boolean apart) {
                 throw new IOException("deleting the contents of " + directory + " timed out after " + DELETE_PATIENCE);
             }
             if (process.exitValue() != 0)
-                log.warn(
-                        "could not delete directory contents path={} status={}",
-                        directory,
-                        process.exitValue());
+                log.warn("could not delete directory contents path={} status={}", directory, process.exitValue());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while deleting the contents of " + directory, e);
