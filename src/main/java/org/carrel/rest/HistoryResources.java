@@ -50,8 +50,8 @@ final class HistoryResources {
                 .parameter(
                         "all",
                         Type.YES_OR_NO,
-                        "include the sessions of all users (administrators only); an app's"
-                                + " managers can also use this parameter if they specify 'app'")
+                        "include the sessions of all users; allowed for"
+                                + " administrators, and for the managers of the app named in `app`")
                 .parameter(
                         "most",
                         Type.WHOLE_NUMBER,

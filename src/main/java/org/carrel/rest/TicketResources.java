@@ -65,7 +65,7 @@ final class TicketResources {
                         .answers(
                                 204,
                                 new Shape.Nothing(),
-                                "the request for a session was canceled; if the session had already started, it is stopped")
+                                "the request for a session was canceled, and any session that it started will be stopped")
                         .fails(404, "the app does not exist, or you do not have access to it")
                         .by(this::callOff));
     }
