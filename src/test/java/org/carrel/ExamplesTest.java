@@ -66,11 +66,11 @@ class ExamplesTest {
     @Test
     void what_is_no_card_or_would_be_this_machine_is_left_alone() throws Exception {
         assertThat(card("/").text()).contains("the running machine");
-        assertThat(card(box.toString()).text()).contains("no root filesystem");
-        assertThat(card("--name", "A b", root.toString()).text()).contains("--name must be");
+        assertThat(card(box.toString()).text()).contains("not a root filesystem");
+        assertThat(card("--name", "A b", root.toString()).text()).contains("invalid --name");
         assertThat(card("--key", box.resolve("none").toString(), root.toString())
                         .text())
-                .contains("there is no cluster key");
+                .contains("the cluster key", "does not exist");
         assertThat(card().status()).isEqualTo(2);
         assertThat(root.resolve("opt")).doesNotExist();
     }

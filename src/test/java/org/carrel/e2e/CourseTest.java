@@ -117,7 +117,7 @@ class CourseTest {
         press("Attendance");
         assertThat(page.locator("dialog")).containsText("2 of 3 attended, 1 active now, 1 had an error.");
         assertThat(page.locator("dialog details")).containsText(Pattern.compile("s2, Broken.*no package xyz"));
-        assertThat(page.locator("dialog")).containsText("Not seen (58)");
+        assertThat(page.locator("dialog")).containsText("Absent (58)");
         assertUsable();
         page.keyboard().press("Escape");
     }

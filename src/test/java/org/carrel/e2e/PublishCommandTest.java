@@ -106,8 +106,8 @@ class PublishCommandTest {
                 .endsWith("/app/" + app + "/version-2\n");
         assertThat(done("published", "versions", app)).containsPattern("2 +ready +static +ben.*\n1 +live +static +ada");
         assertThat(shown(app).get("variables").toString()).isEqualTo("[\"DB\"]");
-        assertThat(done("published", "use", app, "2")).contains("get version 2");
-        assertThat(done("published", "back", app)).contains("get version 1");
+        assertThat(done("published", "use", app, "2")).contains("use version 2");
+        assertThat(done("published", "back", app)).contains("use version 1");
         assertThat(done("published")).containsPattern(app + " +Q3 +1 ");
 
         assertThat(run("published", "delete", app))
