@@ -163,7 +163,7 @@ class PublishedInUseTest {
                 new TarGz().file("../../out", "x"),
                 "more than 100,000 files",
                 million,
-                "more than 2048 MiB",
+                "larger than 2048 MiB",
                 large);
         for (var one : archives.entrySet()) {
             byte[] archive = one.getValue().bytes();
