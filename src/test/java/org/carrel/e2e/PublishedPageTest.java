@@ -193,7 +193,7 @@ class PublishedPageTest {
         submit();
         assertThat(ada.locator("dialog")).hasCount(0);
         ben.navigate(carrel.portal() + "/app/q3-b-1/second");
-        assertThat(ben.locator("main")).containsText("tell ada");
+        assertThat(ben.locator("main")).containsText("contact the app’s owners (ada)");
         assertThat(ben.content()).doesNotContain("KEY=wrong");
         assertUsable(ben, "visitor");
         ben.close();
