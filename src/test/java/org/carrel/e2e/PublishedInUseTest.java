@@ -189,7 +189,7 @@ class PublishedInUseTest {
         PublishClient.Ended told = ben.follow(task);
         System.out.printf("told after %.1f s: %s%n", (System.nanoTime() - died) / 1e9, told.error());
 
-        assertThat(told.error()).contains("n3 fell silent");
+        assertThat(told.error()).contains("n3 stopped responding during the build");
         String visit = at(1).start("ben", "mortal", "default").get("id").asText();
         assertThat(at(1).raw("ben", visit, "GET", "/", ""))
                 .as("built on the dead one")
