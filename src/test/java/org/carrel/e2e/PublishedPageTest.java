@@ -76,7 +76,8 @@ class PublishedPageTest {
         ada.navigate(carrel.portal() + "/account");
         press(ada, "Create a publishing key (1 year)");
         prove(ada);
-        assertThat(ada.locator("[aria-labelledby=tokens-title] li")).containsText(Pattern.compile("expires .* \\d{4} "));
+        assertThat(ada.locator("[aria-labelledby=tokens-title] li"))
+                .containsText(Pattern.compile("expires .* \\d{4} "));
         ada.navigate(carrel.portal());
     }
 
