@@ -65,7 +65,7 @@ class RealFailuresTest {
         try (Agent agent = bench.open()) {
             assertThat(bench.begin(agent, "ada", "desk"))
                     .isEqualTo(new Begun.Impossible(
-                            "R is not installed: apt-get install r-base-core r-cran-shiny, or your system's R"));
+                            "R is not installed; run apt-get install r-base-core r-cran-shiny, or install your system's R packages"));
             assertThat(bench.run).isEmptyDirectory();
         }
     }

@@ -1,6 +1,10 @@
 package org.carrel.support;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,6 +91,19 @@ public record PemFiles(Path certificate, Path key) {
                         new JcaX509ExtensionUtils().createSubjectKeyIdentifier(keys.getPublic()))
                 .build(new JcaContentSignerBuilder(type.signature).build(keys.getPrivate()))
                 .getEncoded();
+    }
+
+    /// Writes a PKCS 12 file that trusts this certificate, for `javax.net.ssl.trustStore`.
+    public Path trustStore(String password) throws IOException, GeneralSecurityException {
+        Path file = certificate.resolveSibling(certificate.getFileName() + ".p12");
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        try (InputStream in = Files.newInputStream(certificate);
+                OutputStream out = Files.newOutputStream(file)) {
+            store.setCertificateEntry("trusted", CertificateFactory.getInstance("X.509").generateCertificate(in));
+            store.store(out, password.toCharArray());
+        }
+        return file;
     }
 
     public PemFiles copy(Path directory) throws IOException {
