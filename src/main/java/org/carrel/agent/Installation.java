@@ -124,7 +124,7 @@ final class Installation {
             failure = Optional.of("the install command was interrupted");
         } finally {
             log.info(
-                    "the install command of a service finished app={} failure=\"{}\" output={}",
+                    "a service's install command finished app={} failure=\"{}\" output={}",
                     app,
                     failure.orElse(""),
                     output);

@@ -171,7 +171,7 @@ final class Journal {
             try {
                 write(record);
                 log.warn(
-                        "repaired a session record from its other copy session={} from={}",
+                        "repaired a session record by using the intact copy session={} from={}",
                         id,
                         first.isPresent() ? RECORD : COPY);
             } catch (IOException e) {

@@ -77,8 +77,7 @@ final class NewSessions {
                     "app " + app + " was not found on " + agentParts.settings().node() + "; check the list of apps");
         boolean service = entry.get().app().service().isPresent();
         if (service && !isOwnCopy(key, entry.get().app()))
-            return Optional.of(
-                    app + " is a service; only an administrator can start it, with the command carrel launch");
+            return Optional.of(app + " is a service; only an administrator can start it, by running `carrel launch`");
         if (key.owner() instanceof Visitor
                 && entry.get().app().audience().visitors().isEmpty())
             return Optional.of(app + " is not open to anonymous visitors");

@@ -35,7 +35,7 @@ final class NodeDrain {
     static NodeState.Step asBefore(AgentParts agentParts, NodeState.Step start, Instant now) {
         if (!agentParts.journal().isDrained()) return start;
         log.warn(
-                "this node was drained before the restart and still accepts no new"
+                "this node is still drained after the restart and accepts no new"
                         + " sessions node={} next=\"undrain the node to allow new sessions\"",
                 agentParts.settings().node());
         NodeState.Step drained = start.next().on(new NodeEvent.Drain(true), now);
@@ -58,7 +58,7 @@ final class NodeDrain {
         }
         authority.ask(new NodeEvent.Drain(on));
         log.info(
-                "changed the drain state of this node node={} draining={}",
+                "changed this node's drain state node={} draining={}",
                 agentParts.settings().node(),
                 on);
     }

@@ -156,8 +156,8 @@ final class ParentKeeper implements Troubles, AutoCloseable {
                                         new Trouble(
                                                 "fork",
                                                 "sessions of " + app + " start without forking, because " + why,
-                                                "change the app so that it opens connections in its server function or in onStart, not"
-                                                        + " while it is loading. Alternatively, turn off forking with the setting `start: ordinary`"))));
+                                                "change the app to open connections in its server function or in onStart, instead of"
+                                                        + " during loading. Alternatively, turn off forking with the setting `start: ordinary`"))));
         return all.stream().limit(Troubles.MOST).toList();
     }
 
@@ -226,7 +226,7 @@ final class ParentKeeper implements Troubles, AutoCloseable {
                 .isEmpty();
         if (needed || parent.state() instanceof Draining) return;
         log.info(
-                "stopping a parent process that is no longer needed for forking sessions app={} session={}",
+                "stopping a parent process, because new sessions are no longer forked from it app={} session={}",
                 parent.app(),
                 parent.id());
         node.stop(parent.id(), OUT_OF_DATE);

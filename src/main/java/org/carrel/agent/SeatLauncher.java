@@ -43,7 +43,7 @@ record SeatLauncher(Function<SessionId, Path> records) implements Launcher {
 
     @Override
     public String isolation() {
-        return "users of a shared session are not isolated from each other by the operating system";
+        return "the operating system does not isolate the users of a shared session from each other";
     }
 
     @Override

@@ -422,7 +422,7 @@ final class SessionStart {
             case Probe.Greeting(var begins, var bytes) ->
                 ReadinessProbe.greeting(workload.endpoint(), bytes).startsWith(begins)
                         ? new Attempt.Fine()
-                        : new Attempt.Wrong("the first data that the app sent did not start with " + begins);
+                        : new Attempt.Wrong("the app's first message did not start with " + begins);
         };
     }
 

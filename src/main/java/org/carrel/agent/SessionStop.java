@@ -97,7 +97,7 @@ final class SessionStop {
         for (int round = 1; round <= ROUNDS_MOST; round++) {
             if (!ends(id, workload, Optional.of(sessionRuntime), false)) return false;
             if (!isWoken(workload.handle(), sessionRuntime)) return true;
-            log.info("session resumed while it was being stopped session={} attempt={}", id, round);
+            log.info("a session resumed while Carrel was stopping it session={} attempt={}", id, round);
         }
         log.warn("gave up stopping a session, because something outside Carrel keeps resuming it session={}", id);
         return true;
@@ -285,7 +285,7 @@ final class SessionStop {
             Files.deleteIfExists(directory);
         } catch (NotDirectoryException e) {
             log.warn(
-                    "the path for a session's socket directory exists but is not a directory session={} path={}",
+                    "a session's socket directory path exists but is not a directory session={} path={}",
                     id,
                     directory);
         } catch (IOException e) {

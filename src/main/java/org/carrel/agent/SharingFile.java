@@ -30,8 +30,8 @@ final class SharingFile {
             return Sharing.NONE;
         } catch (IOException | RuntimeException damaged) {
             log.warn(
-                    "could not read a session's sharing settings, so only the"
-                            + " session's owner has access now file={} cause={}",
+                    "could not read a session's sharing settings; only the"
+                            + " owner can now access the session file={} cause={}",
                     file,
                     damaged.toString());
             return Sharing.NONE;

@@ -81,8 +81,8 @@ public record CourseRequest(
             return local.atZone(ZoneId.of(String.valueOf(zone)));
         } catch (DateTimeException unread) {
             throw new IllegalArgumentException(
-                    "begins and zone: these fields must be a local time and a"
-                            + " time zone, such as 2026-10-05T09:00 and Europe/Paris",
+                    "the field `begins` must be a local time such as"
+                            + " 2026-10-05T09:00, and `zone` must be a time zone such as Europe/Paris",
                     unread);
         }
     }

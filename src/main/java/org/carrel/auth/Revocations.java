@@ -108,7 +108,7 @@ public final class Revocations implements AutoCloseable {
         } catch (IOException failed) {
             if (!WriteFault.isOfDisk(failed)) throw failed;
             LOG.error(
-                    "could not save the list of sign-outs, so these sign-outs will be forgotten"
+                    "could not save the list of sign-outs; unsaved sign-outs will be forgotten"
                             + " when Carrel restarts file={} because=\"{}\" next=\"free up disk space\"",
                     file,
                     WriteFault.reason(failed));
@@ -185,8 +185,8 @@ public final class Revocations implements AutoCloseable {
             }
         } catch (NumberFormatException damaged) {
             throw new IOException(
-                    file + " is damaged; delete it together with the key file."
-                            + " All users will then have to sign in again",
+                    file + " is damaged; delete it and the file named `key` in the same"
+                            + " directory. All users will then have to sign in again",
                     damaged);
         }
     }

@@ -20,7 +20,8 @@ public final class StateFile {
         Set<PosixFilePermission> mode = Files.getPosixFilePermissions(file);
         if (!OURS_ALONE.containsAll(mode))
             throw new IOException(file + " is readable by other users (" + PosixFilePermissions.toString(mode)
-                    + "); run `chmod 600` on the file, or delete the file if its contents may have been exposed");
+                    + "); run `chmod 600` on the file. If its contents may"
+                    + " have been exposed, delete the file instead");
         return Files.readAllBytes(file);
     }
 }

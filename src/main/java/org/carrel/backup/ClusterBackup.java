@@ -181,7 +181,8 @@ public final class ClusterBackup implements Part {
             int failures = 0;
             for (String part : parts) {
                 if (failures == FAILURES_MOST) {
-                    missing.add(name + ": " + part + " and all later parts were skipped after repeated failures");
+                    missing.add(name + ": the part " + part
+                            + " and all later parts of the backup were skipped after repeated failures");
                     return;
                 }
                 failures = part(name + "/" + part, nodes.at(name).backup(), part) ? 0 : failures + 1;

@@ -46,7 +46,7 @@ abstract class DrainCommand implements Callable<Integer> {
 
     @Command(
             name = "undrain",
-            description = "Allow new sessions on a drained node again.",
+            description = "Let a drained node accept new sessions again.",
             footer = {"", "Example:", "  carrel undrain n3"})
     static final class Off extends DrainCommand {
         Off(CommandEnvironment environment) {

@@ -21,11 +21,11 @@ import picocli.CommandLine.Parameters;
         name = "forget",
         description = {
             "Remove a node from the cluster, or revoke its access.",
-            "Without options, this command removes the node from the node list"
-                    + " on all other nodes. Use it when a node is permanently gone.",
-            "With --revoke, the other nodes also refuse connections from the removed node"
-                    + " immediately, even if it is still running. If the revoked node has a copy of the"
-                    + " cluster key, create a new key. Otherwise the node could rejoin under a new identity."
+            "Without options, this command makes all other nodes remove the node from"
+                    + " their node lists. Use the command when a node is permanently gone.",
+            "With --revoke, the other nodes also immediately refuse connections from the removed"
+                    + " node, even if it is still running. If the revoked node has a copy of the cluster"
+                    + " key, it could rejoin under a new identity. To prevent this, create a new key."
         },
         footer = {
             "",
@@ -89,8 +89,8 @@ final class ForgetCommand implements Callable<Integer> {
 
     private void forget(ApiClient client) throws IOException, Failure {
         String question = what.revoke
-                ? "Revoke node " + name + "? All other nodes will refuse its connections, and"
-                        + " users will lose their sessions on it. [y/N] "
+                ? "Revoke node " + name + "? All other nodes will refuse its connections, and users"
+                        + " will lose their sessions on that node. [y/N] "
                 : "Remove node " + name + "? Users will lose access to any sessions still running on that node. [y/N] ";
         if (environment.terminal() && !yes && !isYes(question))
             throw new Failure(Exit.FAILED, "Canceled. The node was not removed.");
@@ -103,7 +103,7 @@ final class ForgetCommand implements Callable<Integer> {
                     .err()
                     .println((what.revoke
                                     ? "Users have lost their sessions on "
-                                    : "Users have lost access to any sessions still running on ")
+                                    : "Users have lost access to any sessions still running on node ")
                             + Formatting.clean(node.name())
                             + ". Use --yes to suppress this warning.");
         if (server.json) environment.out().println(Json.pretty(node));
@@ -112,8 +112,8 @@ final class ForgetCommand implements Callable<Integer> {
             environment.out().println("Revoked node " + Formatting.clean(node.name()) + ".");
             environment
                     .err()
-                    .println("If the revoked node has a copy of the cluster key, create a new key for the other nodes."
-                            + " Otherwise the revoked node could use the old key to rejoin under a new identity.");
+                    .println("If the revoked node has a copy of the cluster key, it could rejoin under a"
+                            + " new identity. To prevent this, create a new key for the other nodes.");
         }
     }
 

@@ -25,8 +25,8 @@ import picocli.CommandLine.Parameters;
             "Use this command when the nodes do not share home directories. `move` copies a home"
                     + " directory to another node, verifies the copy, and only then switches the user to that"
                     + " node.",
-            "If a node has failed, `restore` switches a user to the"
-                    + " replica of their home directory on another node."
+            "If a node has failed, `restore` switches a user to another"
+                    + " node that has a replica of their home directory."
         },
         footer = {
             "",
@@ -55,7 +55,8 @@ final class HomeCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "[USER | move USER NODE | restore USER]",
             arity = "0..3",
-            description = "The user to show, move or restore. Without arguments, list all home directories.")
+            description = "The user whose home directory you want to show, move or restore."
+                    + " Without arguments, the command lists all home directories.")
     List<String> words = List.of();
 
     @Option(
@@ -131,14 +132,14 @@ final class HomeCommand implements Callable<Integer> {
         String returned = home.returnedFrom() == null || home.returnedIn() == null
                 ? ""
                 : " The old node " + Formatting.clean(home.returnedFrom())
-                        + " is back online and had files that differ from the restored"
+                        + " is back online. Some of its files differed from the restored"
                         + " files. The old node's versions are saved in the folder \""
                         + Formatting.clean(home.returnedIn()) + "\" in the home directory.";
         return "The home directory of " + user + " is on " + Formatting.clean(home.node()) + copy + "." + returned;
     }
 
     private int move(ApiClient client, String user, String to) throws IOException, Failure, InterruptedException {
-        String question = "Give " + Formatting.clean(user) + " an empty home directory on " + Formatting.clean(to)
+        String question = "Give " + Formatting.clean(user) + " an empty home directory on node " + Formatting.clean(to)
                 + " without copying their files? [y/N] ";
         if (withoutFiles && environment.terminal() && !yes && !isYes(question))
             throw new Failure(Exit.FAILED, "Canceled. The home directory was not moved.");
@@ -177,8 +178,8 @@ final class HomeCommand implements Callable<Integer> {
         if (state == null)
             throw new Failure(
                     Exit.FAILED,
-                    "Could not get the progress of moving the home"
-                            + " directory. To check the result, run: carrel home " + home.user());
+                    "Could not get the status of the home directory move. To check the result, run: carrel home "
+                            + home.user());
         return state;
     }
 

@@ -30,7 +30,7 @@ final class InviteCommand implements Callable<Integer> {
     @Option(
             names = "--expires",
             paramLabel = "TIME",
-            description = "Lifetime of the token, from 60s to 24h, such as 90s, 15m or 12h (default: 15m).")
+            description = "Lifetime of the token, from 60s to 24h (default: 15m). Examples: 90s, 15m, 12h.")
     Optional<String> expires = Optional.empty();
 
     @Option(
@@ -59,7 +59,7 @@ final class InviteCommand implements Callable<Integer> {
             environment.out().println(made.token());
             environment
                     .err()
-                    .println("This token lets one node join as " + String.join(",", made.roles()) + " and expires at "
+                    .println("This token lets one node join as " + String.join(",", made.roles()) + ". It expires at "
                             + made.expires()
                             + ". On the new node, run \"carrel join\" as root and paste the token at the prompt."
                             + " Keep the token secret: anyone who has it can add a node to the cluster.");

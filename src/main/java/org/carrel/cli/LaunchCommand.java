@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "launch",
         description = {
-            "Set the number of replicas of a service, or list services.",
+            "List services, or set the number of replicas of a service.",
             "New replicas start on the least busy nodes that offer the service. If you"
                     + " lower the number, replicas are stopped on the busiest nodes first.",
             "Each node restarts its replicas whenever they exit."

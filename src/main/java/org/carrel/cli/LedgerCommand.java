@@ -54,7 +54,7 @@ final class LedgerCommand implements Callable<Integer> {
     @Option(
             names = "--from",
             paramLabel = "DAY",
-            description = "First day of the report (default: the first day of the month that contains the --to date).")
+            description = "First day of the report (default: the start of the month of the --to date).")
     Optional<String> from = Optional.empty();
 
     @Option(names = "--to", paramLabel = "DAY", description = "Last day to include in the report (default: today).")
@@ -72,10 +72,10 @@ final class LedgerCommand implements Callable<Integer> {
     @Option(
             names = "--app",
             paramLabel = "APP",
-            description = "Report only this app's usage. With --machines, report only this pool's usage.")
+            description = "Report only the usage of this app. With --machines, specify a pool instead of an app.")
     Optional<String> app = Optional.empty();
 
-    @Option(names = "--machines", description = "Report the usage of cloud instances instead of sessions.")
+    @Option(names = "--machines", description = "Report cloud instance usage instead of session usage.")
     boolean machines;
 
     @Option(names = "--csv", description = "Print the report as CSV.")

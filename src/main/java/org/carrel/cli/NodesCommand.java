@@ -22,8 +22,9 @@ import picocli.CommandLine.Option;
         description = {
             "List the nodes of the cluster.",
             "The list shows the cluster as seen by the node that handles the request.",
-            "For Ansible, use --ansible to print a static inventory. The options --list and --host"
-                    + " provide a dynamic inventory, which Ansible can read through this two-line script:",
+            "For Ansible, use --ansible to print a static inventory. The"
+                    + " options --list and --host provide a dynamic inventory. To use"
+                    + " the dynamic inventory, give Ansible this two-line script:",
             "  #!/bin/sh",
             "  exec carrel nodes \"$@\""
         },

@@ -46,7 +46,7 @@ final class NoticeCommand implements Callable<Integer> {
     @Option(
             names = "--until",
             paramLabel = "TIME",
-            description = "When to remove the notice, in this computer's local time, such as 18:00 or"
+            description = "When to remove the notice, in this computer's local time. Examples: 18:00,"
                     + " 2026-10-09T18:00. By default, the notice stays until you use --end.")
     String until = "";
 
@@ -70,7 +70,7 @@ final class NoticeCommand implements Callable<Integer> {
                     Exit.USAGE,
                     end
                             ? "--end cannot be used with a notice text."
-                            : "The text of the notice is required with --until or --warning.");
+                            : "--until and --warning require the text of the notice.");
         ApiClient client = server.client(environment);
         if (end) end(client);
         else if (text.isBlank()) list(client.list(ApiWords.NOTICES, NoticeInfo.class));

@@ -94,7 +94,7 @@ final class PoolCommand implements Runnable {
             description = {
                 "Change the number of machines in a pool.",
                 "The new size persists across restarts. If you later change the pool's"
-                        + " size in the settings file, the size in the file applies again."
+                        + " size in the settings file, that change overrides this command."
             },
             footer = {
                 "",
@@ -152,7 +152,7 @@ final class PoolCommand implements Runnable {
         @Override
         String said(PoolInfo now) {
             return "Pool " + now.name() + " is draining and no longer assigns machines to users. Machines in use: "
-                    + now.assigned() + ". To undo this, run: carrel pool undrain " + now.name();
+                    + now.assigned() + ". To stop draining, run: carrel pool undrain " + now.name();
         }
     }
 

@@ -28,10 +28,10 @@ import picocli.CommandLine.Parameters;
         name = "publish",
         description = {
             "Publish an app or a new version of an app, and print its URL.",
-            "This command needs either a token with the scope \"publish\", or the environment"
-                    + " variables CONNECT_SERVER and CONNECT_API_KEY. The kind of app is read from"
-                    + " manifest.json, or detected from the files if there is no manifest. The packages"
-                    + " listed in the app's renv.lock or requirements.txt are installed.",
+            "This command needs a token with the scope \"publish\". Alternatively, set the"
+                    + " environment variables CONNECT_SERVER and CONNECT_API_KEY. The kind of app is read"
+                    + " from manifest.json, or detected from the files if there is no manifest. Carrel"
+                    + " installs the packages listed in the app's renv.lock or requirements.txt.",
             "The upload excludes version control data, installed packages,"
                     + " caches, .Renviron, .env, and files listed in .rscignore."
         },
@@ -90,12 +90,12 @@ final class PublishCommand implements Callable<Integer> {
     @Option(
             names = "--env",
             paramLabel = "NAME",
-            description = "Pass this variable from your environment to the app as a secret. Can be repeated.")
+            description = "Pass this environment variable to the app as a secret. Can be repeated.")
     List<String> variables = new ArrayList<>();
 
     @Option(
             names = "--follow-links",
-            description = "Also upload the targets of symbolic links that point outside the directory.")
+            description = "Follow symbolic links that point outside the directory, and upload their targets.")
     boolean followsLinks;
 
     @Option(
@@ -105,7 +105,7 @@ final class PublishCommand implements Callable<Integer> {
 
     @Option(
             names = "--dry-run",
-            description = "Show which files would be uploaded to which app, without changing anything.")
+            description = "Show the target app and the files that would be uploaded, without changing anything.")
     boolean dryRun;
 
     PublishCommand(CommandEnvironment environment) {

@@ -261,10 +261,10 @@ final class PublishedCommand implements Callable<Integer> {
                 names = "--group",
                 paramLabel = "GROUP",
                 split = ",",
-                description = "Give or remove access for the members of this group.")
+                description = "Change access for the members of this group.")
         List<String> groups = new ArrayList<>();
 
-        @Option(names = "--everybody", description = "Give or remove access for all signed-in users.")
+        @Option(names = "--everybody", description = "Change access for all signed-in users.")
         boolean everybody;
 
         @Option(
@@ -303,8 +303,9 @@ final class PublishedCommand implements Callable<Integer> {
             lines.add("Owners:  " + String.join(", ", now.permissions().owners()));
             lines.add("Open to: " + audience(now.permissions()));
             if (now.heldBack())
-                lines.add("Other users cannot open this app until an administrator trusts it. Approval is required"
-                        + " because apps on this server share the portal's web origin (host name and port).");
+                lines.add("Other users cannot open this app until an administrator marks it"
+                        + " as trusted. This is required because apps on this server have"
+                        + " the same web origin (host name and port) as the portal.");
             return lines;
         }
     }
@@ -351,8 +352,8 @@ final class PublishedCommand implements Callable<Integer> {
                     throw new Failure(
                             Exit.NOT_FOUND,
                             "\"" + Formatting.clean(one)
-                                    + "\" does not have this permission, so nothing was changed. To"
-                                    + " see the current permissions, run: carrel published");
+                                    + "\" does not have the permission that you tried to remove. Nothing was"
+                                    + " changed. To see the current permissions, run: carrel published");
             return old.stream().filter(one -> !named.contains(one)).toList();
         }
 
@@ -364,7 +365,8 @@ final class PublishedCommand implements Callable<Integer> {
 
     @Command(
             name = "delete",
-            description = "Permanently delete an app with its versions and variables, and stop its sessions.",
+            description =
+                    "Stop an app's sessions and permanently delete the app, including its versions and variables.",
             footer = {"", "Example:", "  carrel published delete tides"})
     static final class Delete extends OfOne {
         @Option(names = "--yes", description = "Skip the confirmation prompt.")

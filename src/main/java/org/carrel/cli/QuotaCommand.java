@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Example:",
             "  carrel quota                              show your own quota",
-            "  carrel quota --all                        list users, those at a limit first",
+            "  carrel quota --all                        list users; users at a limit come first",
             "  carrel quota grant ada +10h --expires 7d  add 10 hours a week, for 7 days",
             "  carrel quota grant ada +2                 allow 2 more sessions at a time",
             "  carrel quota end ada 1f00ba4d             end a temporary increase early"
@@ -58,8 +58,8 @@ final class QuotaCommand implements Callable<Integer> {
 
     @Option(
             names = "--all",
-            description = "Show all users who have a session, have a temporary quota"
-                    + " increase, or have used session time this week.")
+            description = "Show all users who have a session or a temporary quota increase."
+                    + " Also show users who have used session time this week.")
     boolean all;
 
     @Option(
@@ -102,8 +102,9 @@ final class QuotaCommand implements Callable<Integer> {
         if (!text.matches("[a-z0-9]{1,16}"))
             throw new Failure(
                     Exit.USAGE,
-                    "\"" + Formatting.clean(text) + "\" is not a valid grant ID. To list a user's grants (temporary"
-                            + " quota increases) with their IDs, run: carrel quota USER");
+                    "\"" + Formatting.clean(text)
+                            + "\" is not a valid grant ID. A grant is a temporary quota increase. To"
+                            + " list a user's grants and their IDs, run: carrel quota USER");
         return text;
     }
 

@@ -40,10 +40,9 @@ final class ServerOptions {
     @Option(
             names = "--ca",
             paramLabel = "FILE",
-            description = "PEM file with the CA certificates to trust instead of the system's CA"
-                    + " certificates (default: CARREL_CA if set, otherwise"
-                    + " ~/.config/carrel/ca.pem). If Carrel's certificate is self-signed, specify"
-                    + " that certificate.")
+            description = "PEM file with the CA certificates to trust (default: CARREL_CA if set, otherwise"
+                    + " ~/.config/carrel/ca.pem). These are used instead of the system's CA"
+                    + " certificates. If Carrel's certificate is self-signed, specify that certificate.")
     Optional<Path> authorities = Optional.empty();
 
     /// where the token stands that was sent

@@ -41,7 +41,8 @@ final class SessionChoice {
         if (live.size() == 1) return live.getFirst();
         if (ended && !mine.isEmpty()) return mine.getFirst();
         throw new Failure(
-                Exit.NOT_FOUND, "You have no session of " + word + ". To list your sessions, run: carrel sessions");
+                Exit.NOT_FOUND,
+                "You have no session of the app " + word + ". To list your sessions, run: carrel sessions");
     }
 
     private static String several(String app, List<SessionInfo> live) {

@@ -78,7 +78,7 @@ final class SessionsCommand implements Callable<Integer> {
     private void printGuests(List<GuestInfo> guests) {
         if (guests.isEmpty()) return;
         Instant now = environment.clock().instant();
-        environment.out().println("\nUsers signed in to RStudio Server directly, outside Carrel:");
+        environment.out().println("\nUsers who signed in to RStudio Server directly, outside Carrel:");
         Formatting.table(
                         List.of("ACCOUNT", "NODE", "SINCE", "CPU", "MEMORY", "PROJECT"),
                         guests.stream()

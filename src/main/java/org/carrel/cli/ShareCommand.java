@@ -23,8 +23,8 @@ import picocli.CommandLine.Parameters;
         name = "share",
         description = {
             "Create a link that lets other users join your session.",
-            "Unless you use --look, users who join can do everything that you can"
-                    + " do in the session, including reading and changing your files."
+            "Users who join can do everything that you can do in the session, including"
+                    + " reading and changing your files. For view-only access, use --look."
         },
         footer = {"", "Example:", "  carrel share faithful --look --for 2h"})
 final class ShareCommand implements Callable<Integer> {

@@ -80,14 +80,14 @@ final class StartCommand implements Callable<Integer> {
     @Option(
             names = "--instead",
             paramLabel = "ID|APP",
-            description = "Stop one of your running sessions before starting the new session, for"
-                    + " example to stay within your session limit. Unsaved work is lost.")
+            description = "Stop one of your running sessions before starting the new session. This"
+                    + " can keep you within your session limit. Unsaved work is lost.")
     Optional<String> instead = Optional.empty();
 
     @Option(
             names = "--elsewhere",
-            description = "Start a new session on another server, even though your existing"
-                    + " session may still be running on an unreachable server.")
+            description = "Start a new session on another server when your session's server"
+                    + " is unreachable. The old session may still be running.")
     boolean elsewhere;
 
     @Option(names = "--no-wait", description = "Do not wait until the session is ready.")

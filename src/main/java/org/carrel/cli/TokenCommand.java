@@ -55,7 +55,7 @@ final class TokenCommand implements Callable<Integer> {
     @Option(
             names = "--expires",
             paramLabel = "TIME",
-            description = "Lifetime of the token, from 60s to 365d, such as 15m, 12h or 30d (default: 24h).")
+            description = "Lifetime of the token, from 60s to 365d (default: 24h). Examples: 15m, 12h, 30d.")
     Optional<String> expires = Optional.empty();
 
     @Option(

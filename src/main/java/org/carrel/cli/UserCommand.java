@@ -152,7 +152,7 @@ final class UserCommand implements Runnable {
                 environment
                         .err()
                         .println(what + ". Send this link to " + made.user().user()
-                                + " so that they can set a password. The link expires at " + made.expires()
+                                + ", who can use it to set a password. The link expires at " + made.expires()
                                 + ". Anyone who has the link can sign in as this user.");
             }
         }
@@ -346,7 +346,7 @@ final class UserCommand implements Runnable {
                 index = "0",
                 arity = "0..1",
                 paramLabel = "USER",
-                description = "User whose password to change (default: yourself).")
+                description = "User whose password you want to change (default: yourself).")
         String user = "";
 
         Password(CommandEnvironment environment) {

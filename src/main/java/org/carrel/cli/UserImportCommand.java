@@ -56,7 +56,7 @@ final class UserImportCommand implements Callable<Integer> {
 
     @Option(
             names = "--mail",
-            description = "Email each user their invitation link, using the address in the class list.")
+            description = "Email an invitation link to each user, at the address given in the class list.")
     boolean mail;
 
     @Option(names = "--csv", description = "Print the invitation links as CSV.")
@@ -119,8 +119,9 @@ final class UserImportCommand implements Callable<Integer> {
                     .forEach(environment.err()::println);
         environment
                 .err()
-                .println("New users: " + count(plan, "new") + ", added to groups: " + count(plan, "changed")
-                        + ", unchanged: " + count(plan, "same") + ", skipped: " + count(plan, "skipped") + ".");
+                .println("New users: " + count(plan, "new") + ", existing users added to groups: "
+                        + count(plan, "changed") + ", unchanged: " + count(plan, "same") + ", skipped: "
+                        + count(plan, "skipped") + ".");
     }
 
     private void links(RosterInfo done) {

@@ -176,7 +176,7 @@ final class MembershipRun {
         switch (joinPlan.move()) {
             case Move.Stay() -> {}
             case Move.Wait(var why) -> {
-                if (!why.equals(waitedFor)) log.info("looking for other nodes, waiting for {}", why);
+                if (!why.equals(waitedFor)) log.info("looking for other nodes; waiting for {}", why);
                 waitedFor = why;
             }
             case Move.Join(var where, var theirs) -> {
@@ -199,8 +199,8 @@ final class MembershipRun {
     /// Ends this run; the next finds the other island remembered.
     private void merge(String where, Island theirs) {
         log.info(
-                "found a separate group of cluster nodes; this node will rejoin to merge"
-                        + " with that group island={} other_island={} address={} reachable={}",
+                "found a separate group of cluster nodes; this node will leave its current group"
+                        + " and join the other group island={} other_island={} address={} reachable={}",
                 island,
                 theirs.id(),
                 where,

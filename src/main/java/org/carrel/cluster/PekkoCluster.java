@@ -246,7 +246,7 @@ final class PekkoCluster implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException slow) {
-            system.log().warn("cluster membership did not shut down in time cause={}", slow.toString());
+            system.log().warn("the cluster membership service did not shut down in time cause={}", slow.toString());
         }
     }
 }

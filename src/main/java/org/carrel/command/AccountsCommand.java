@@ -21,9 +21,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "accounts",
         description = {
-            "List the users whose files need to be transferred to a Linux account. The"
-                    + " setting `sessions.accounts` now maps these users to Linux accounts, but"
-                    + " their files still belong to uids that Carrel assigned earlier.",
+            "List the users whose files need to be transferred to a Linux account."
+                    + " These users' files still belong to uids that Carrel assigned earlier. The"
+                    + " setting `sessions.accounts` now maps the users to Linux accounts.",
             "With --adopt, transfer the files of these users to their Linux accounts."
                     + " The sessions of these users must be stopped before the transfer."
         },

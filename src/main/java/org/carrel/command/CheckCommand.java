@@ -58,8 +58,8 @@ public final class CheckCommand implements Callable<Integer> {
     @Option(
             names = "--user",
             paramLabel = "NAME",
-            description = "Show the groups, apps and limits of this user instead of checking"
-                    + " the settings. The exit status is 1 if the user is not found.")
+            description = "Do not check the settings; instead, show the groups, apps and limits"
+                    + " of this user. The exit status is 1 if the user is not found.")
     private @Nullable String user;
 
     @Override

@@ -69,8 +69,8 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--password",
             paramLabel = "P",
-            description = "Password for all demo accounts. Use `-` to read the password from"
-                    + " standard input (default: four random words, which the demo prints).")
+            description = "Password for all demo accounts (default: four random words, which the"
+                    + " demo prints). Use `-` to read the password from standard input.")
     private @Nullable String password;
 
     @Option(
@@ -95,7 +95,7 @@ public final class DemoCommand implements Callable<Integer> {
             names = "--node",
             paramLabel = "I",
             hidden = true,
-            description = "Run as the additional node with this number (2 or higher).")
+            description = "Run this process as an additional demo node. The value is the node's number (2 or higher).")
     private int node = 1;
 
     @Option(
@@ -107,8 +107,8 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--rserve-port",
             paramLabel = "PORT",
-            description = "Port on localhost for Rserve clients, or 0 to disable"
-                    + " Rserve. Requires the R package Rserve (default: 6311).")
+            description = "Port on localhost for Rserve clients (default: 6311). Use 0 to"
+                    + " disable Rserve. The R package Rserve must be installed.")
     private @Nullable Integer rservePort;
 
     @Option(
@@ -382,7 +382,7 @@ public final class DemoCommand implements Callable<Integer> {
             others.end();
             if (left > 0)
                 System.out.println("carrel: " + left + " sessions are still running after " + FAREWELL.toSeconds()
-                        + " seconds; Carrel will take control of them again the next time the demo starts");
+                        + " seconds; the next time the demo starts, Carrel will resume managing these sessions");
         }
     }
 }

@@ -15,8 +15,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "pool-env",
         description = {
-            "Create settings for carrel.yaml from the environment variables"
-                    + " that configure the older RStudio pool service and its proxy.",
+            "Convert the configuration of the older RStudio pool service to carrel.yaml. The"
+                    + " command reads the environment variables of that service and its proxy.",
             "Variables that cannot be converted are listed on standard"
                     + " error, with alternatives. Secret keys are never printed."
         },
@@ -47,8 +47,8 @@ final class ImportPoolEnvCommand implements Callable<Integer> {
         else write(pool, target.toAbsolutePath());
         pool.imported().notes().forEach(System.err::println);
         if (target == null && !pool.boot().isEmpty())
-            System.err.println(
-                    "The settings refer to the script " + PoolEnv.BOOT + ". Use -o carrel.yaml to write both files.");
+            System.err.println("The settings refer to the script " + PoolEnv.BOOT
+                    + ". Use -o carrel.yaml to write both the settings and the script.");
         if (target != null) System.err.println("Next: " + ImportTarget.checkAndStart(target));
         return 0;
     }

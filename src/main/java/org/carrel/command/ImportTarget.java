@@ -48,10 +48,11 @@ final class ImportTarget {
     private static String next(ImportResult importResult, Path settings) {
         String hosts = importResult.settings().contains("\nhosts:")
                 ? ""
-                : "add the host name that your users will open to the setting"
-                        + " `hosts`; requests for other host names are refused.\nThen: ";
+                : "in the setting `hosts`, add the host name that users enter in their"
+                        + " browser; requests for other host names are refused.\nThen: ";
         String somebody = importResult.people().isEmpty()
-                ? "\nThen: add users with `carrel user add NAME`; add `--group admin` for an administrator."
+                ? "\nThen: add users with `carrel user add NAME`. To"
+                        + " create an administrator, append `--group admin`."
                 : "";
         return hosts + checkAndStart(settings) + somebody;
     }
@@ -72,7 +73,7 @@ final class ImportTarget {
         throw new IOException(
                 String.join(" and ", existing) + (existing.size() == 1 ? " already exists" : " already exist")
                         + ", and the import never overwrites a file. Run `" + String.join(" && ", moves)
-                        + "` and repeat the import, or choose another location with -o");
+                        + "` and repeat the import. Alternatively, choose another location with -o");
     }
 
     private static void write(ImportResult importResult, Path settings) throws IOException {
@@ -95,7 +96,8 @@ final class ImportTarget {
                     + ".");
         } catch (FileAlreadyExistsException justNow) {
             throw new IOException(
-                    justNow.getFile() + " was created by another process during the import and was not changed",
+                    justNow.getFile()
+                            + " was not written, because another process created a file with that name during the import",
                     justNow);
         }
     }

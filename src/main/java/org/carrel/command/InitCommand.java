@@ -41,8 +41,8 @@ public final class InitCommand implements Callable<Integer> {
         ClusterKey.make(directory, new ClusterName(name), Instant.now());
         System.out.println("Created the key for cluster " + name + " in " + directory + " (fingerprint "
                 + ClusterKey.open(directory).fingerprint() + ").");
-        System.out.println("Next: copy the key to each node, preserving its file"
-                + " permissions, and start Carrel on that node:");
+        System.out.println("Next: copy the key to each node, preserving the key's"
+                + " file permissions. Then start Carrel on each node:");
         System.out.println("  sudo rsync -a " + directory + "/ root@OTHER:" + directory + "/");
         System.out.println("Keep the key secret. Anyone who has it can act as any node and as any user.");
         return 0;

@@ -26,8 +26,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "inside",
         description = {
-            "Run the agent on a pool machine. The agent assigns the"
-                    + " machine to a single user and reports who that user is.",
+            "Run the agent on a pool machine. The agent assigns the machine"
+                    + " to a single user and reports which user has the machine.",
             "This is an internal command, started by the machine's user data script."
         },
         footer = {

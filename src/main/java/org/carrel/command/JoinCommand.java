@@ -42,8 +42,8 @@ public final class JoinCommand implements Callable<Integer> {
             index = "0",
             arity = "0..1",
             paramLabel = "TOKEN",
-            description = "Token printed by `carrel invite`. If you omit the token, the command"
-                    + " prompts for it, which keeps the token out of the process list.")
+            description = "Token printed by `carrel invite`. To keep the token out of the"
+                    + " process list, omit it; the command then prompts for the token.")
     private @Nullable String token;
 
     @Option(

@@ -64,7 +64,7 @@ final class KillUs {
             }
         }));
         System.out.println("carrel: to test crash recovery, Carrel will be killed with SIGKILL and restarted every "
-                + every.toSeconds() + " seconds while you use it. The output of the restarted processes goes to "
+                + every.toSeconds() + " seconds while the demo runs. The output of the restarted processes goes to "
                 + log);
         Process demo = start(Redirect.INHERIT);
         try {

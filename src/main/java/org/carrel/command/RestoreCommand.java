@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
         name = "restore",
         description = {
             "Restore a node on this machine from a file written by `carrel backup`.",
-            "The whole backup is verified first, and nothing is changed if it is damaged. If an"
+            "The whole backup is verified first. If the backup is damaged, nothing is changed. If an"
                     + " existing file differs from the backup, the existing file is kept under a new name."
         },
         footer = {"", "Example:", "  sudo carrel restore lab.age --list", "  sudo carrel restore lab.age --node n2"})
@@ -41,7 +41,10 @@ public final class RestoreCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "Backup file written by `carrel backup`.")
     private Path file = Path.of("");
 
-    @Option(names = "--node", paramLabel = "NAME", description = "Node in the backup to restore on this machine.")
+    @Option(
+            names = "--node",
+            paramLabel = "NAME",
+            description = "Name of the backed-up node to restore on this machine.")
     private Optional<String> name = Optional.empty();
 
     @Option(
@@ -90,7 +93,7 @@ public final class RestoreCommand implements Callable<Integer> {
             also.add(new NodeName(
                     find(Optional.of(other), archive.manifest().nodes()).name()));
         NodeRestore.mustBeIdle(node);
-        String question = "Restore node " + node.name() + " on this machine from the backup of "
+        String question = "Restore node " + node.name() + " on this machine from the backup dated "
                 + archive.manifest().made() + "? [y/N] ";
         if (!yes && !(environment.terminal() && isYes(environment, question)))
             throw new IOException("nothing was restored because the restore was not"

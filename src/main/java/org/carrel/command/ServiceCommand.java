@@ -144,7 +144,7 @@ public final class ServiceCommand implements Runnable {
             String program = System.getProperty("carrel.program");
             if (program == null)
                 throw new IOException("could not determine the path of the `carrel` script, which the service"
-                        + " needs; run this command through the script: ./carrel service install");
+                        + " needs; use the script to run this command: ./carrel service install");
             return new ServiceUnit(
                     Path.of(program),
                     Optional.ofNullable(config)

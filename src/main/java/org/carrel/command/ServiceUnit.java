@@ -179,8 +179,8 @@ record ServiceUnit(Path program, Optional<Path> settings, Optional<Path> javaHom
 
     private static void plain(Path path, String what) {
         if (!PLAIN.matcher(path.toString()).matches())
-            throw new IllegalArgumentException("cannot install the service because the path of " + what + ", \"" + path
-                    + "\", contains unsupported characters. Only letters,"
-                    + " digits and `. _ / + @ -` are allowed; move the file, for example to /opt/carrel");
+            throw new IllegalArgumentException("cannot install the service because the path of " + what + " (\"" + path
+                    + "\") contains unsupported characters. Only letters, digits and `. _ / +"
+                    + " @ -` are allowed. Move the file, for example to /opt/carrel");
     }
 }

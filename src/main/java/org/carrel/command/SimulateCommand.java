@@ -35,8 +35,8 @@ public final class SimulateCommand implements Callable<Integer> {
     @Option(
             names = "--hours",
             defaultValue = "0",
-            description = "Run for this many simulated hours instead of a fixed number of"
-                    + " runs. Simulating 500 hours takes about ten minutes on 2 cores.")
+            description = "Run for this many simulated hours, instead of simulating a fixed number of"
+                    + " clusters and pools. Simulating 500 hours takes about ten minutes on 2 cores.")
     private double hours;
 
     @Option(
@@ -47,8 +47,8 @@ public final class SimulateCommand implements Callable<Integer> {
 
     @Option(
             names = "--table",
-            description = "Print comparison tables for session placement strategies, service"
-                    + " wait times, and strategies for keeping spare machines ready.")
+            description = "Print tables that compare strategies for placing sessions, wait times"
+                    + " for services, and strategies for keeping spare machines ready.")
     private boolean table;
 
     @Override

@@ -69,8 +69,8 @@ public final class WarmCommand implements Callable<Integer> {
     @Option(
             names = "--starter",
             paramLabel = "FILE",
-            description = "Create the startup cache for the privileged starter (the helper"
-                    + " process that starts sessions) instead of for the server.")
+            description = "Create the startup cache for the privileged starter, not for the server."
+                    + " The privileged starter is the helper process that starts sessions.")
     private @Nullable Path starter;
 
     /// @param commands that this program has besides those of the command line

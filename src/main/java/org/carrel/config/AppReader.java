@@ -178,8 +178,8 @@ final class AppReader {
         if (section.has("choices") && (service.isPresent() || attachment.isPresent()))
             section.error(
                     "choices",
-                    "cannot be used for a service or for an app with the `rserver`"
-                            + " setting, because users do not start their own process for such apps");
+                    "cannot be used for a service or for an app with the `rserver` setting,"
+                            + " because these apps do not start a separate process for each user");
         for (String key : List.of("choices", "gpus"))
             if (section.has(key) && !isOnesOwn)
                 section.error(
@@ -310,7 +310,7 @@ final class AppReader {
             section.warning(
                     "visitors",
                     "allows anyone to use the app without signing in; the `users`"
-                            + " and `groups` settings restrict only signed-in users");
+                            + " and `groups` settings do not apply to anonymous visitors");
         return Optional.of(new Visitors(most.get()));
     }
 
@@ -430,8 +430,8 @@ final class AppReader {
         if (!section.has("users") && !section.has("groups"))
             section.warning(
                     "tls-port",
-                    "refuses all connections until you set `users` or `groups` for"
-                            + " the app, because a connected client can run any R code");
+                    "refuses all connections until you set `users` or `groups` for the app."
+                            + " Access must be restricted because a connected client can run any R code");
         if (clients.isPresent() && !Files.isRegularFile(Path.of(clients.get())))
             section.warning("client-ca", "is not a file: " + clients.get());
         return Optional.of(new FrontRules.Encrypted(port, clients));

@@ -144,7 +144,7 @@ final class AppsDirectory {
                 findings.warning(
                         SourcePosition.of(directory.toString()),
                         "the apps directory is world-writable, so any account on this"
-                                + " machine can add code that Carrel's users will run");
+                                + " machine can add an app that Carrel's users will then run");
         } catch (IOException | UnsupportedOperationException unknown) {
             // reading it will say more
         }

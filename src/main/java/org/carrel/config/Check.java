@@ -333,8 +333,8 @@ public final class Check {
 
     private static String groups(Settings settings) {
         if (settings.groups().rules().isEmpty()) return "";
-        return "\n  group limits (a user gets the most generous limit among"
-                + " their groups, and the app's limits also apply):\n"
+        return "\n  group limits (a user in several groups gets the most"
+                + " generous limit; the app's limits also apply):\n"
                 + settings.groups().rules().entrySet().stream()
                         .sorted(Map.Entry.comparingByKey())
                         .map(group -> "    " + group.getKey() + ": " + words(group.getValue()))

@@ -27,7 +27,7 @@ public record HeaderSettings(String user, String groups, List<AddressRange> from
             section.error(
                     "from",
                     "is missing; list the addresses of the proxies that are"
-                            + " trusted to identify users, such as 127.0.0.1");
+                            + " trusted to identify users. Example: 127.0.0.1");
         return new HeaderSettings(
                 section.value("user", HeaderSettings::header).orElse("X-Remote-User"),
                 section.value("groups-from", HeaderSettings::header).orElse("X-Remote-Groups"),

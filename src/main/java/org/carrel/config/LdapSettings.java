@@ -48,7 +48,8 @@ public record LdapSettings(
         if (section.has("bind") != section.has("password-file"))
             section.error(
                     section.has("bind") ? "password-file" : "bind",
-                    "is missing; set both bind and password-file, or omit both settings to search anonymously");
+                    "is missing; set both `bind` and `password-file`, or"
+                            + " omit both settings to search anonymously");
         List<String> servers = section.list("servers", LdapSettings::server).orElse(List.of());
         if (servers.size() > SERVERS_MOST) section.error("servers", "can have at most " + SERVERS_MOST + " servers");
         Function<String, Path> file =

@@ -133,8 +133,8 @@ public final class PoolEnv {
         yaml.value("listen", "127.0.0.1:" + port.get());
         note(
                 "PORT",
-                "is now reachable only from this machine. The old proxy accepted plain HTTP from any"
-                        + " machine; for remote access, set up `tls` or a reverse proxy (`trusted-proxies`)");
+                "is now reachable only from this machine, although the old proxy accepted plain HTTP from"
+                        + " any machine. For remote access, set up `tls` or a reverse proxy (`trusted-proxies`)");
     }
 
     private void web(YamlText yaml) {
@@ -145,7 +145,7 @@ public final class PoolEnv {
             note(
                     "ROUTE_TO_REPLACE",
                     "was not imported: Carrel connects to pool machines over plain HTTP,"
-                            + " using the path / and the port from the pool's `web` setting");
+                            + " at the path /. The pool's `web` setting specifies the port");
         else yaml.value("web", Optional.ofNullable(parts.group(2)).orElse("80"));
     }
 

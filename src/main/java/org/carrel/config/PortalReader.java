@@ -48,7 +48,8 @@ final class PortalReader {
     private static AccentColor color(String text) {
         AccentColor color = AccentColor.of(text)
                 .orElseThrow(() -> new InvalidValueException(
-                        "must be a color in quotes (`#` starts a YAML comment), such as \"#14634a\"", text));
+                        "must be a color in quotes, such as \"#14634a\"; without quotes, `#` starts a YAML comment",
+                        text));
         if (!color.isReadable())
             throw new IllegalArgumentException("is too light to read on a light background (\"" + color
                     + "\" has a contrast ratio below 4.5:1); the closest readable color is \"" + color.readable()

@@ -158,8 +158,8 @@ final class SettingsReader {
         if (run.toString().length() > RUN_PATH_MOST)
             top.error(
                     "run-directory",
-                    "must have at most " + RUN_PATH_MOST + " characters, because the directory holds Unix sockets and"
-                            + " socket paths are limited in length; this path has "
+                    "must have at most " + RUN_PATH_MOST + " characters, because the directory contains Unix sockets,"
+                            + " whose paths are limited in length. This path has "
                             + run.toString().length() + " characters: " + run);
         return run;
     }
@@ -401,9 +401,10 @@ final class SettingsReader {
         if (proxies.isEmpty())
             top.error(
                     "listen",
-                    "is reachable from other machines over plain HTTP, so passwords would be sent unencrypted."
-                            + " Add `tls: {certificate: FILE, key: FILE}`, or listen on 127.0.0.1 behind a TLS proxy"
-                            + " that is listed in `trusted-proxies`, or accept the risk with `insecure: true`");
+                    "is reachable from other machines over plain HTTP, so passwords would be"
+                            + " sent unencrypted. Add `tls: {certificate: FILE, key: FILE}`."
+                            + " Alternatively, listen on 127.0.0.1 behind a TLS proxy that is listed in"
+                            + " `trusted-proxies`. To accept the risk instead, set `insecure: true`");
         else
             top.warning(
                     "listen",

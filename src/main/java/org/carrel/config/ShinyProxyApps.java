@@ -27,13 +27,13 @@ final class ShinyProxyApps {
     static final String GROUP = "a group of this user was not imported: group names must"
             + " have 1 to 64 characters (letters, digits and _ . @ -)";
     static final String HEARTBEAT =
-            "heartbeat-timeout was not imported: a session keeps running after the user closes all"
-                    + " of the app's browser tabs. The session stops after 2 hours without user activity or"
-                    + " computation. To change this timeout, set `idle` for the app, such as idle: 30m";
-    static final String VISITORS_HEARTBEAT =
-            "heartbeat-timeout was not imported: an anonymous visitor's session stops one minute"
-                    + " after the visitor closes all of the app's browser tabs, or after 15 minutes of"
-                    + " inactivity. To change the inactivity timeout, set `idle` for the app, such as idle: 1h";
+            "heartbeat-timeout was not imported: a session keeps running after the user closes all of"
+                    + " the app's browser tabs. The session stops after 2 hours without user activity or"
+                    + " computation. To change this timeout, set `idle` for the app. Example: idle: 30m";
+    static final String VISITORS_HEARTBEAT = "heartbeat-timeout was not imported: an anonymous visitor's session stops"
+            + " one minute after the visitor closes all of the app's browser tabs. The"
+            + " session also stops after 15 minutes of inactivity. To change the"
+            + " inactivity timeout, set `idle` for the app. Example: idle: 1h";
 
     private static final String EXPRESSION_OF_USER =
             "#\\{\\s*proxy\\.(userId|getRuntimeValue\\(['\"]SHINYPROXY_USERNAME['\"]\\))\\s*}";
@@ -42,8 +42,8 @@ final class ShinyProxyApps {
     private static final Pattern OLD_SETTING = Pattern.compile("#+\\s*(- )?\\s*[\\w.-]+:(\\s.*)?");
     private static final long LEAST_MEMORY = 16L << 20;
 
-    private static final String REGISTRY =
-            "was not imported: run `docker login`, and set node.docker.login to the file that this command writes";
+    private static final String REGISTRY = "was not imported: run `docker login`, then set"
+            + " node.docker.login to the file that `docker login` writes";
     private static final String PERSONAL =
             "was not imported: the app has a per-user volume, so each user needs a separate container";
     private static final String NOT_NEEDED = "";
@@ -52,7 +52,7 @@ final class ShinyProxyApps {
             Map.entry(
                     "logo-url",
                     "was not imported: put the image in the `logos` directory next to the new"
-                            + " settings file and name the image after the app, such as 01_hello.png"),
+                            + " settings file. Name the image after the app. Example: 01_hello.png"),
             Map.entry("logo-width", NOT_NEEDED),
             Map.entry("logo-height", NOT_NEEDED),
             Map.entry("logo-style", NOT_NEEDED),
@@ -65,8 +65,8 @@ final class ShinyProxyApps {
             Map.entry("template-properties", "is not supported"),
             Map.entry(
                     "kubernetes-pod-patches",
-                    "is not supported: use the settings `env` and `container.volumes` to pass"
-                            + " variables and files to the container, but do not put secrets in `env`"),
+                    "is not supported: pass variables to the container with the `env` setting,"
+                            + " and files with `container.volumes`. Do not put secrets in `env`"),
             Map.entry(
                     "container-env-file",
                     "was not imported: copy the file's variables to the app's `env` setting, except for secrets"),
@@ -208,7 +208,7 @@ final class ShinyProxyApps {
                         + (image.isEmpty()
                                 ? "this file does not specify an image"
                                 : "\"" + SettingsTree.shown(image)
-                                        + "\" is not a valid image name, or uses a value that this file does not define"));
+                                        + "\" is not a valid image name, or it refers to a value that this file does not define"));
         if (!image.isEmpty()) yaml.comment("image: " + SettingsTree.shown(image));
         yaml.value("image", ContainerReader.TO_BE_COMPLETED + id);
     }
@@ -256,9 +256,10 @@ final class ShinyProxyApps {
         if (spec.take("target-path").isPresent())
             notes.add(
                     target,
-                    "`target-path` was not imported: the app receives request paths that start at /, with the"
-                            + " public prefix in the X-Forwarded-Prefix header. Apps that do not support this header,"
-                            + " such as Jupyter, need a separate host name for each session (sessions.domain)");
+                    "`target-path` was not imported: the app receives request paths that start at /. The"
+                            + " public prefix is sent in the X-Forwarded-Prefix header. Some apps, such as Jupyter, do"
+                            + " not support this header. They need a separate host name for each session"
+                            + " (sessions.domain)");
         return volumes.stream().anyMatch(volume -> volume.contains("{user}"));
     }
 
@@ -379,8 +380,8 @@ final class ShinyProxyApps {
                 notes.add(
                         text.where(),
                         "the " + what + " \"" + SettingsTree.shown(text.value())
-                                + "\" can no longer start this app, because the name is not valid in Carrel; choose a name"
-                                + " of 1 to 64 characters (letters, digits and _ . @ -) that starts with a letter");
+                                + "\" can no longer start this app, because the name is not valid in Carrel. Choose a name"
+                                + " of 1 to 64 characters (letters, digits and _ . @ -). The name must start with a letter");
         }
         return named;
     }
@@ -393,8 +394,8 @@ final class ShinyProxyApps {
                 notes.add(
                         value.where(),
                         SettingsTree.shown(name)
-                                + " looks like a secret and was not imported, because other accounts on the machine can"
-                                + " read environment variables; have the app read the secret from a file in a volume");
+                                + " looks like a secret and was not imported. Other accounts on the machine can read"
+                                + " environment variables. Change the app to read the secret from a file in a volume");
             else if (text.matches(EXPRESSION_OF_USER))
                 notes.add(
                         value.where(),
@@ -403,8 +404,8 @@ final class ShinyProxyApps {
             else if (text.contains("#{") || text.contains("${"))
                 notes.add(
                         value.where(),
-                        "this variable was not imported: it uses a value that this file does not"
-                                + " define; add the variable to the app's `env` setting with its final value");
+                        "this variable was not imported: it refers to a value that this file does not"
+                                + " define; add the variable and its actual value to the app's `env` setting");
             else if (!AppReader.isVariable(name))
                 notes.add(
                         value.where(),

@@ -45,8 +45,8 @@ public final class ShinyProxyFile {
             Map.entry("store-mode", ""),
             Map.entry(
                     "seat-wait-time",
-                    "was not imported: when the app has no free capacity, users"
-                            + " wait in a queue for as long as their page is open"),
+                    "was not imported: when the app has no free capacity, users wait"
+                            + " in a queue and keep their place while their page is open"),
             Map.entry(
                     "logo-url",
                     "was not imported: put the image next to the new"
@@ -80,7 +80,9 @@ public final class ShinyProxyFile {
             Map.entry("kubernetes", "is not supported: Carrel manages its own cluster; add nodes with `carrel invite`"),
             Map.entry("ecs", "is not supported: Carrel manages its own cluster; add nodes with `carrel invite`"),
             Map.entry("realm-id", "is not supported: SHINYPROXY_REALM_ID is not set for apps"),
-            Map.entry("same-site-cookie", "is not configurable: cookies are not sent to frames on other sites"),
+            Map.entry(
+                    "same-site-cookie",
+                    "is not configurable: cookies are not sent when another site embeds a page in a frame"),
             Map.entry("api-security", "is not configurable: pages on other sites cannot call the API"));
 
     private static final Map<String, String> DOCKER = Map.of(
@@ -212,14 +214,14 @@ public final class ShinyProxyFile {
         if (behind && everywhere)
             notes.add(
                     port,
-                    "the portal now accepts connections only from this machine, such as from a"
-                            + " local reverse proxy. If your proxy runs on another machine or in a container,"
-                            + " add its address to `trusted-proxies` and set `listen: 0.0.0.0:8080`");
+                    "the portal now accepts connections only from this machine (for example, from a"
+                            + " local reverse proxy). If your proxy runs on another machine or in a container,"
+                            + " add the proxy's address to `trusted-proxies` and set `listen: 0.0.0.0:8080`");
         else if (everywhere)
             notes.add(
                     port,
                     "ShinyProxy accepted plain HTTP from any machine, but Carrel accepts connections only"
-                            + " from this machine. For remote access, set listen: 0.0.0.0:8080 together with one of"
+                            + " from this machine. For remote access, set listen: 0.0.0.0:8080. Also add one of"
                             + " these settings: tls, trusted-proxies (for a reverse proxy) or insecure: true");
         yaml.comment("hosts: [shiny.example.org]     <- the host name that users enter in their browser");
         yaml.comment("All apps share the portal's host name, as before. For"
@@ -235,8 +237,8 @@ public final class ShinyProxyFile {
         if (url.isPresent() && socket.isEmpty())
             notes.add(
                     where,
-                    "Carrel connects to the local container engine through its Unix socket;"
-                            + " close this TCP port, because anyone who can reach it has root access");
+                    "Carrel connects to the local container engine through the engine's Unix socket and does"
+                            + " not need this TCP port. Anyone who can reach the port has root access, so close the port");
         if (most.isEmpty() && socket.isEmpty()) return;
         yaml.open("node");
         most.ifPresent(number -> yaml.map("capacity", Map.of("sessions", number)));

@@ -115,8 +115,8 @@ final class ShinyProxySignIn {
                 && said.text("starttls").isEmpty())
             notes.add(
                     where,
-                    "ShinyProxy sent passwords to the LDAP server unencrypted, but Carrel uses StartTLS;"
-                            + " if the server does not support StartTLS, use ldaps:// or set `insecure: true`");
+                    "ShinyProxy sent passwords to the LDAP server unencrypted, but Carrel uses StartTLS. If"
+                            + " the LDAP server does not support StartTLS, use ldaps:// or set `insecure: true`");
     }
 
     private static String below(Optional<String> place, String base) {
@@ -131,7 +131,8 @@ final class ShinyProxySignIn {
         yaml.value(fileKey, file);
         notes.add(
                 at,
-                key + " was not copied: save it in the file " + file + " next to carrel.yaml, readable only by root");
+                key + " was not copied: save it in the file " + file
+                        + " next to carrel.yaml. Make that file readable only by root");
     }
 
     /// Upper case meant nothing there either.

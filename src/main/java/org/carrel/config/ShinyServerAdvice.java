@@ -11,17 +11,17 @@ import org.carrel.config.ShinyServerText.Directive;
 
 /// What is told of each directive that isn't carried over, or not wholly.
 final class ShinyServerAdvice {
-    static final String NO_LIST = "apps have new URLs (/app/NAME), and anonymous visitors do not see a list of"
-            + " apps; share the new links, or redirect the old URLs in a reverse proxy";
+    static final String NO_LIST = "apps have new URLs (/app/NAME). Anonymous visitors do not see a list of apps,"
+            + " so share the new links or redirect the old URLs in a reverse proxy";
     static final String FRAMES = "other sites can embed an app only if they are listed in the app's `embed` setting";
-    static final String ERRORS = "users now see an app's full R error messages; to hide them as"
+    static final String ERRORS = "users now see an app's full R error messages; to hide the messages as"
             + " before, set `options(shiny.sanitize.errors = TRUE)` in the app";
 
     private static final String LOGS = "was not imported: use `carrel logs` to view a session's output";
     private static final String SOCKJS = "is not supported: pages always connect to their app with WebSockets";
     private static final String HOMES =
-            "was not imported: to keep serving an app that is in a user's home directory, add"
-                    + " the app to the `apps` section with a path that other accounts can read";
+            "was not imported: to keep serving an app from a user's home directory, add the app to"
+                    + " the `apps` section. Other accounts must be able to read the app's directory";
     private static final String SIGN_IN =
             "was not imported: add users with `carrel user add NAME`, or set up sign-in.providers";
 
@@ -80,8 +80,8 @@ final class ShinyServerAdvice {
             Map.entry("python", "was not imported: specify the Python interpreter in the app's `command` setting"),
             Map.entry(
                     "utilization_scheduler",
-                    "was imported without its load factor: a new R process starts only"
-                            + " when all running R processes have reached their user limit"),
+                    "was imported, but its load factor was ignored: a new R process starts"
+                            + " only when all running R processes have reached their user limit"),
             Map.entry(
                     "ssl",
                     "was not imported: set `tls: {certificate: FILE, key:"

@@ -85,11 +85,11 @@ final class ShinyServerApps {
             if (absent.isEmpty()) absent = Optional.of(root);
             note(
                     said,
-                    root + " does not exist on this machine. Run the import on the"
-                            + " machine that has the apps to get an entry for each app"
+                    root + " does not exist on this machine. To import each app,"
+                            + " run the import on the machine that has the apps"
                             + (absent.get().equals(root)
-                                    ? "; until then, any app that you put in this directory is"
-                                            + " available to signed-in users through the apps-directory setting"
+                                    ? ". Until then, signed-in users can start any app that you put"
+                                            + " in this directory (see the apps-directory setting)"
                                     : ""));
             return;
         }
@@ -102,7 +102,7 @@ final class ShinyServerApps {
         note(
                 said,
                 (site.apps().isEmpty() ? root + " contains no apps yet; apps" : "apps")
-                        + " that you later add to this `site_dir` need their own entry in the `apps`"
+                        + " that you later add to this `site_dir` must also be listed in the `apps`"
                         + " section. To serve static files such as index.html, use a reverse proxy");
         for (Path app : site.apps()) {
             String below = root.relativize(app).toString();

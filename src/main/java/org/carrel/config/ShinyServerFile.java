@@ -104,7 +104,8 @@ public final class ShinyServerFile {
                     note(
                             said,
                             "port " + port + " was not imported: its apps are now served on port " + first.get()
-                                    + " with all other apps. Anyone who can connect to the new port can now reach these apps");
+                                    + ", together with all other apps. Anyone who can"
+                                    + " connect to the new port can now reach these apps");
             }
         yaml.value("listen", "127.0.0.1:" + first.orElse(USUAL_PORT));
         yaml.list("trusted-proxies", List.of("127.0.0.1"));
@@ -132,10 +133,10 @@ public final class ShinyServerFile {
         note(
                 said,
                 "Shiny Server accepted plain HTTP on " + (all ? "all addresses" : SettingsTree.shown(address))
-                        + ", but Carrel accepts connections only from this machine (for"
-                        + " example, from a local reverse proxy). For direct access, add"
-                        + " the setting `tls` or `insecure: true`, and set listen: " + SettingsTree.shown(wanted) + ":"
-                        + port);
+                        + ", but Carrel accepts connections only from this machine (for example,"
+                        + " from a local reverse proxy). For direct access from other machines,"
+                        + " add the setting `tls` or `insecure: true`. Then set listen: " + SettingsTree.shown(wanted)
+                        + ":" + port);
         return port;
     }
 

@@ -100,7 +100,7 @@ public final class JoinServer {
     }
 
     private Answer welcome(InetAddress from, String token, NodeId node, Admitted.Welcome welcome) {
-        log.info("accepted a request to join node_id={} from={} token={}", node, from.getHostAddress(), token);
+        log.info("accepted a join request node_id={} from={} token={}", node, from.getHostAddress(), token);
         audit.note(entry(Entry.OK, from, token, node.value()));
         Base64.Encoder text = Base64.getEncoder();
         return new Answer(
@@ -118,7 +118,7 @@ public final class JoinServer {
         int before = entryDue();
         if (before >= 0) {
             log.warn(
-                    "rejected a request to join from={} token={} why=\"{}\" suppressed_messages={}",
+                    "rejected a join request from={} token={} why=\"{}\" suppressed_messages={}",
                     from.getHostAddress(),
                     id,
                     why,

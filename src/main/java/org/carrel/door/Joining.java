@@ -70,7 +70,7 @@ final class Joining extends SimpleChannelInboundHandler<ByteBuf> {
             if (!answer.welcome()) door.counts.turnedAway(Turned.JOIN);
             context.writeAndFlush(Unpooled.wrappedBuffer(answer.words())).addListener(ChannelFutureListener.CLOSE);
         } catch (IOException | RuntimeException broken) {
-            log.error("internal error in a request to join from={}", from.getHostAddress(), broken);
+            log.error("internal error while handling a join request from={}", from.getHostAddress(), broken);
             turnAway(context);
         }
     }

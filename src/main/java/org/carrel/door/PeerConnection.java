@@ -200,7 +200,7 @@ final class PeerConnection {
                         false,
                         peer.isEmpty()
                                 ? "its certificate was rejected"
-                                : "it does not support the protocol " + protocol.alpn());
+                                : "that node does not support the protocol " + protocol.alpn());
                 return;
             }
             Channel channel = context.channel();

@@ -62,7 +62,7 @@ public final class Reach implements AutoCloseable {
             case Carrier.Near(Endpoint endpoint) -> near(endpoint, open, owner, client, handler);
             case Carrier.Rented _ ->
                 loop.newFailedFuture(
-                        new IOException("a service's TCP port cannot forward connections to the machines of a pool"));
+                        new IOException("connections to a service's TCP port cannot be forwarded to pool machines"));
             case Carrier.Far(SocketAddress door, AccessRequest accessRequest) ->
                 far.map(it -> it.open(door, Preface.of(accessRequest).of(client), patience, handler))
                         .orElseGet(() -> loop.newFailedFuture(

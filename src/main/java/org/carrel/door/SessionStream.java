@@ -129,7 +129,7 @@ final class SessionStream extends ChannelInboundHandlerAdapter {
                 Thread.currentThread().interrupt();
             } catch (RuntimeException broken) {
                 log.error(
-                        "could not check access to a session session={} peer={}",
+                        "could not check whether access to the session is allowed session={} peer={}",
                         preface.session(),
                         peer.node(),
                         broken);

@@ -269,8 +269,8 @@ public final class Fronts implements Tunnels, AutoCloseable {
         Front front = open.get(wanted);
         if (rules.isEmpty() || front == null) return;
         Supplier<ServerKey> certificate = locks.certificate()
-                .orElseThrow(() -> new IOException("the setting tls-port requires a certificate; add tls:"
-                        + " {certificate: …, key: …} to the settings file"));
+                .orElseThrow(() -> new IOException("the setting `tls-port` requires a certificate; add `tls:"
+                        + " {certificate: …, key: …}` to the settings file"));
         Loops with = loops.orElseGet(this::start);
         Encryption encryption =
                 new Encryption(certificate, rules.get().clients().map(Path::of));

@@ -56,8 +56,8 @@ final class CopyAttempts {
     private static Hindrance brokeOff(String how) {
         return new Hindrance.Refused(
                 502,
-                "The service replica that handled this request failed to respond,"
-                        + " and the request could not be retried on another replica." + how
+                "A service replica received this request but failed to respond."
+                        + " The request could not be retried on another replica." + how
                         + " Check whether the request took effect before you try again.");
     }
 

@@ -32,8 +32,8 @@ final class RequestRouter {
 
     private static final String INTERFACE = "/api/";
     private static final String HEALTH = "/health/";
-    private static final String UNTRUSTED = "This user-published app is blocked at this address, where the app"
-            + " could act with your permissions. Open the portal by its host"
+    private static final String UNTRUSTED = "This user-published app is blocked at this address, because here the"
+            + " app could act with your permissions. Open the portal by its host"
             + " name, or ask an administrator to mark the app as trusted.";
 
     private final Loop loop;

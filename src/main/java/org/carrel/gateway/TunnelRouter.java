@@ -67,8 +67,8 @@ final class TunnelRouter {
         if (head.isEmpty())
             return new Decision.Reply(text(
                             426,
-                            "you have access to this service, but it requires a WebSocket connection;"
-                                    + " run `carrel tunnel` to make the service available on a local port")
+                            "you have access to this service, but the service accepts only WebSocket"
+                                    + " connections; run `carrel tunnel` to make the service available on a local port")
                     .with("Upgrade", "websocket"));
         int port = ((InetSocketAddress) client.channel.remoteAddress()).getPort();
         Caller caller = new Caller(

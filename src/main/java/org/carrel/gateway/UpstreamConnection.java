@@ -322,7 +322,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         // a reset between two looks at a socket shows as "not connected"
         if (!(cause instanceof IOException || cause instanceof NotYetConnectedException))
-            log.error("connection to session failed session={}", owner.session(), cause);
+            log.error("the connection to the session failed session={}", owner.session(), cause);
         context.close();
     }
 }

@@ -58,8 +58,7 @@ final class HomeLocationsFile {
                 else if (!line.isEmpty()) throw new IllegalArgumentException("unrecognized line");
             } catch (IllegalArgumentException senseless) {
                 log.error(
-                        "ignored an invalid line in the file that lists the"
-                                + " node of each home directory file={} line={}",
+                        "ignored an invalid line in the list of home directory locations file={} line={}",
                         file,
                         number);
             }

@@ -61,7 +61,7 @@ final class IncomingArchive extends InputStream {
         if (whole.isEmpty()) return;
         isLast = true;
         if (!HexFormat.of().formatHex(sum.digest()).equals(whole.get()))
-            throw new IOException("the received data does not match what was sent; nothing was changed, so try again");
+            throw new IOException("the received data does not match what was sent. Nothing was changed; try again");
     }
 
     /// To be asked before anything follows from the whole: the old home may have given up waiting meanwhile, and begun

@@ -120,8 +120,8 @@ public final class LocalHomes implements Homes {
         if (book.of(user).isPresent()) return;
         if (book.entries().size() >= HomeLocations.MOST)
             log.error(
-                    "could not record the location of a user's home directory, because the"
-                            + " maximum number of home directories has been reached user={} limit={}",
+                    "could not record the location of a user's home directory: the limit on"
+                            + " the number of home directories has been reached user={} limit={}",
                     user,
                     HomeLocations.MOST);
         else if (put(book.with(user, entry))) log.info("home created user={} node={}", user, me);

@@ -214,8 +214,8 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
         homeArchives.forEach((name, parcel) -> {
             if (parcel.silence().compareTo(ABANDONED) < 0) return;
             log.warn(
-                    "canceled moving a home directory because the receiving"
-                            + " node stopped reading the data user={} to={}",
+                    "canceled the move of a home directory because the"
+                            + " receiving node stopped reading the data user={} to={}",
                     parcel.user(),
                     parcel.to());
             end(parcel.user());

@@ -117,8 +117,8 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
                         .anyMatch(one -> one.user().equals(user) && sender.equals(Optional.of(one.home())))
                 : sender.isPresent() && sender.equals(home);
         if (!isTheirs)
-            return Optional.of(
-                    "the receiving node has no record that the sending node stores the home directory of " + user);
+            return Optional.of("according to the receiving node's records, the"
+                    + " sending node does not store the home directory of " + user);
         if (transfers.values().stream().anyMatch(one -> one.user().equals(user)))
             return Optional.of("the home directory of " + user + " is already being copied");
         if (transfers.size() >= TRANSFERS_MOST)

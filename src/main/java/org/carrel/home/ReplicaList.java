@@ -129,8 +129,8 @@ final class ReplicaList {
             write();
         } catch (IOException full) {
             log.error(
-                    "could not record on disk that a home directory was restored, so the"
-                            + " record will be lost when Carrel restarts user={} cause={}",
+                    "a home directory was restored, but the record of the restore could not be"
+                            + " saved to disk and will be lost when Carrel restarts user={} cause={}",
                     replica.user(),
                     full.toString());
         }

@@ -259,8 +259,8 @@ public final class Replicator implements Troubles, AutoCloseable {
                         "files",
                         "could not replicate the files of " + some(one.getValue()) + " to a second node: "
                                 + one.getKey(),
-                        "Carrel will retry. Check the disks and logs of both nodes, and run"
-                                + " the command `carrel home` to see the state of the replicas"))
+                        "Carrel will retry. Check the disks and logs of both nodes. To see"
+                                + " the state of the replicas, run the command `carrel home`"))
                 .toList();
     }
 

@@ -81,8 +81,8 @@ public final class CookieKeys {
         int end = 0;
         while (end < key.length && key[end] != 0) end++;
         if (end == 0)
-            throw new IOException(path + " starts with a NUL byte, which would let anyone sign in as any user;"
-                    + " delete the file so that RStudio Server generates a new key");
+            throw new IOException(path + " starts with a NUL byte. With such a key, anyone could sign in as any"
+                    + " user; delete the file so that RStudio Server generates a new key");
         return Arrays.copyOf(key, end);
     }
 
@@ -93,12 +93,12 @@ public final class CookieKeys {
                         Files.exists(path, LinkOption.NOFOLLOW_LINKS)
                                 ? path + " is not a regular file"
                                 : path + " does not exist; start RStudio Server once to generate this key"
-                                        + " file, then copy the file to all nodes and restart Carrel");
+                                        + " file. Then copy the file to all nodes and restart Carrel");
             int mode = (int) Files.getAttribute(path, "unix:mode", LinkOption.NOFOLLOW_LINKS);
             if ((mode & FORBIDDEN) != 0)
                 throw new IOException(path
-                        + " is accessible to other users, who could use the key to sign in as anyone; run chmod 600 "
-                        + path + ", and have RStudio Server generate a new key");
+                        + " is accessible to other users, who could use the key to sign in as anyone; run `chmod 600 "
+                        + path + "`, then have RStudio Server generate a new key");
             byte[] key;
             try (var in = Files.newInputStream(path, LinkOption.NOFOLLOW_LINKS)) {
                 key = in.readNBytes(BYTES_MOST + 1);

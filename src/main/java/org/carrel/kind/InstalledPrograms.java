@@ -79,7 +79,7 @@ final class InstalledPrograms {
     Optional<String> markdownObstacle() {
         return packages(NEEDS_MARKDOWN).markdown().isPresent()
                 ? Optional.empty()
-                : Optional.of("the R package rmarkdown, which this document needs, is not installed; run"
+                : Optional.of("this document needs the R package rmarkdown, which is not installed; run"
                         + " apt-get install r-cran-rmarkdown, or install.packages(\"rmarkdown\") in R ("
                         + packages(NEEDS_MARKDOWN).said() + ")");
     }

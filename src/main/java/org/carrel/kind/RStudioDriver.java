@@ -129,9 +129,9 @@ public final class RStudioDriver implements KindDriver {
         Attachment attachment = app.attachment().get();
         String account = attachment
                 .accountOf(user)
-                .orElseThrow(
-                        () -> new IllegalArgumentException(user + " has no system account for this RStudio Server; an"
-                                + " administrator can assign one in the app's `accounts` setting"));
+                .orElseThrow(() -> new IllegalArgumentException(
+                        user + " has no system account for this RStudio Server; an administrator"
+                                + " can assign an account in the app's `accounts` setting"));
         return Optional.of(new SignOn(account, Optional.of(attachment.key())));
     }
 
@@ -200,7 +200,7 @@ public final class RStudioDriver implements KindDriver {
                         : SignOnTrial.refusalOfKey(attachment.server(), inject);
                 if (refusal.isPresent()) return refusal;
             } catch (IOException e) {
-                return Optional.of("could not test signing in to RStudio Server: " + e.getMessage());
+                return Optional.of("could not run the sign-in test for RStudio Server: " + e.getMessage());
             }
         return Optional.empty();
     }
@@ -215,10 +215,10 @@ public final class RStudioDriver implements KindDriver {
 
     private Optional<String> launchObstacle(App app) {
         if (apart)
-            return Optional.of("Carrel cannot start a separate RStudio Server for each session, because"
-                    + " sessions on this node run with uids that Carrel assigns, and RStudio"
-                    + " Server requires system accounts. To use the system's RStudio Server"
-                    + " instead, set rserver, secure-cookie-key and accounts for the app");
+            return Optional.of("Carrel cannot start a separate RStudio Server for each session. RStudio"
+                    + " Server requires system accounts, but sessions on this node run with"
+                    + " uids that Carrel assigns. To use the system's RStudio Server instead,"
+                    + " set rserver, secure-cookie-key and accounts for the app");
         String named = app.command().isEmpty() ? "" : app.command().getFirst();
         boolean there = named.isEmpty() ? program().isPresent() : Files.isExecutable(Path.of(named));
         return there

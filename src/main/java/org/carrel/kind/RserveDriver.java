@@ -143,8 +143,8 @@ public final class RserveDriver implements KindDriver {
     @Override
     public Optional<String> obstacle(App app) {
         if (app.service().isEmpty())
-            return Optional.of("an Rserve app is shared by all users and must specify how many replicas to"
-                    + " run; for example, set `per-node: 1` to run one replica on each node");
+            return Optional.of("an Rserve app is shared by all users, so its settings must specify how many"
+                    + " replicas to run. Example: set `per-node: 1` to run one replica on each node");
         if (app.directory().isPresent()
                 && !Files.isDirectory(Path.of(app.directory().get())))
             return Optional.of("directory not found: " + app.directory().get());
@@ -156,7 +156,7 @@ public final class RserveDriver implements KindDriver {
             return lines.map(PORT::matcher)
                     .filter(Matcher::matches)
                     .findFirst()
-                    .map(port -> machines + " tells every Rserve process on this node to open a port, and anyone could"
+                    .map(port -> machines + " tells every Rserve process on this node to open a port. Anyone could"
                             + " run commands through that port; remove this line from the file: " + port.group(1));
         } catch (IOException | UncheckedIOException none) {
             return Optional.empty(); // it isn't there, or not for Rserve either

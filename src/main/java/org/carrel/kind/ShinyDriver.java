@@ -135,7 +135,7 @@ public final class ShinyDriver implements KindDriver {
     @Override
     public Optional<String> obstacle(App app) {
         if (app.directory().isEmpty())
-            return Optional.of("the setting path is missing; set it to the directory that contains app.R"
+            return Optional.of("the setting `path` is missing; set it to the directory that contains app.R"
                     + (app.isContained() ? ", or set `kind: web` if the app is inside the container image" : ""));
         Path directory = Path.of(app.directory().get());
         if (!Files.isDirectory(directory)) return Optional.of("directory not found: " + directory);

@@ -89,10 +89,10 @@ final class SignOnTrial {
             return "RStudio Server rejected Carrel as an unsupported browser; set"
                     + " `www-verify-user-agent=0` in /etc/rstudio/rserver.conf";
         if (location.contains("auth-sign-in"))
-            return "RStudio Server rejected Carrel's sign-in cookie because Carrel and RStudio Server use"
-                    + " different keys. Set secure-cookie-key to the file that RStudio Server reads ("
+            return "RStudio Server rejected Carrel's sign-in cookie because the two programs use different"
+                    + " keys. Set secure-cookie-key to the key file that RStudio Server reads. That file is "
                     + CookieKeys.FIRST + " if it exists, otherwise " + CookieKeys.SECOND
-                    + "). If the key has changed, restart RStudio Server and Carrel";
+                    + ". If the key has changed, restart RStudio Server and Carrel";
         return "RStudio Server unexpectedly redirected its start page to " + location.replaceAll("[^ -~]", "?");
     }
 

@@ -101,14 +101,14 @@ public final class WebDriver implements KindDriver {
     @Override
     public Optional<String> obstacle(App app) {
         if (app.command().isEmpty() && !app.isContained())
-            return Optional.of("the setting command is missing; set it to the program that starts the app");
+            return Optional.of("the setting `command` is missing; set it to the program that starts the app");
         if (!uses(app, SOCKET) && !uses(app, PORT) && !app.isContained())
-            return Optional.of("the setting command must contain {socket} or {port}, so"
-                    + " that Carrel can tell the app where to listen");
+            return Optional.of("the setting `command` must contain {socket} or {port},"
+                    + " so that Carrel can tell the app where to listen");
         if (uses(app, SOCKET) && uses(app, PORT))
-            return Optional.of("the setting command contains both {socket} and {port}; use only one of them");
+            return Optional.of("the setting `command` contains both {socket} and {port}; use only one of them");
         if (ownPort(app).isPresent() && !installedPrograms.has("perl"))
-            return Optional.of("Perl is not installed, and Carrel needs it to keep other users from connecting"
+            return Optional.of("Perl is not installed. Carrel needs Perl to keep other users from connecting"
                     + " to the app's port; install perl, or make the app listen on {socket}");
         if (app.directory().isPresent()
                 && !Files.isDirectory(Path.of(app.directory().get())))

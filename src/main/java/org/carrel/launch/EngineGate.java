@@ -206,12 +206,12 @@ public final class EngineGate {
         for (Path above = path.getParent(); above != null; above = above.getParent()) {
             require(
                     (number(above, "mode") & 01) != 0,
-                    source + " is inside " + above + ", which sessions have no permission to enter; run: chmod o+x "
-                            + above);
+                    source + " is inside " + above
+                            + ", a directory that sessions have no permission to enter; run: chmod o+x " + above);
             require(
                     !mayReplace(user, inner, above),
-                    "the session's user has permission to replace " + inner + "; make root the owner of " + above
-                            + " and remove write permission for everyone else");
+                    "the session's user could replace " + inner + "; make root the owner of the parent directory "
+                            + above + ", and remove write permission on that directory for everyone else");
             inner = above;
         }
     }

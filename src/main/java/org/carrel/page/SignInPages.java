@@ -76,10 +76,10 @@ final class SignInPages {
                 "proxy",
                 "The reverse proxy for this portal is misconfigured",
                 "The proxy sends your identity for /sign-in but not for " + next.split("\\?", 2)[0]
-                        + ". Contact an administrator: the proxy must"
-                        + " authenticate users on every path of this host and send " + header
-                        + " with each request. In nginx, put the auth_… and proxy_set_header " + header
-                        + " lines in location /.",
+                        + ". Contact an administrator. The proxy must authenticate users on"
+                        + " every path of this host. It must also send the header " + header
+                        + " with each request. In nginx, put the `auth_…` and `proxy_set_header " + header
+                        + "` lines in the `location /` block.",
                 next,
                 "Try again",
                 "/web");

@@ -89,7 +89,7 @@ final class VisitorPages {
     private Answer open(Request request, Entry entry) throws InterruptedException {
         RequestHead head = request.head();
         if (!Navigation.wantsVisit(head))
-            return Problems.named(head, 403, "not-meant", "this URL only works when a visitor opens it in a browser");
+            return Problems.named(head, 403, "not-meant", "this URL only works when opened as a web page in a browser");
         if (Navigation.isAhead(head)) return Answer.empty(503).with("Cache-Control", "no-store");
         boolean framed = Navigation.isFrame(head);
         if (framed && sites(entry).isEmpty()) return say(request, entry, "window", List.of("*"));

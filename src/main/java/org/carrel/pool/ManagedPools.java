@@ -221,8 +221,8 @@ public final class ManagedPools implements Pools, AutoCloseable {
     public Wanted want(String name, UserId user) throws IOException, InterruptedException {
         Managed pool = pool(name);
         if (!pool.inherited().isKnown(PATIENCE))
-            throw new IOException("the cloud provider has not yet listed the machines"
-                    + " that were launched by the previous service");
+            throw new IOException(
+                    "the cloud provider has not yet listed the machines that the previous pool service launched");
         Optional<Place> inherited = pool.inherited().of(user);
         if (inherited.isPresent()) return new Given(inherited.get());
         if (choice(pool.settings()).draining() && !has(pool.manager(), user))

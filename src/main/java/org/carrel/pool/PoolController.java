@@ -110,7 +110,7 @@ final class PoolController implements AutoCloseable {
                 try {
                     next.run();
                 } catch (RuntimeException broken) {
-                    log.error("pool manager step failed unexpectedly pool={}", name(), broken);
+                    log.error("unexpected error in the pool manager pool={}", name(), broken);
                 } finally {
                     underWay.decrementAndGet();
                 }
@@ -205,7 +205,7 @@ final class PoolController implements AutoCloseable {
         if (isBeginning) return;
         isBeginning = true;
         log.info(
-                "detected a newer manager for this pool; both managers will keep running pool={} epoch={}",
+                "detected a second, newer manager for this pool; both managers will keep running pool={} epoch={}",
                 name(),
                 epoch);
         begin(() -> {

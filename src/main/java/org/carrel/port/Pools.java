@@ -52,8 +52,8 @@ public interface Pools {
             return pools.stream()
                     .filter(pool -> !pool.isListed())
                     .findFirst()
-                    .map(pool ->
-                            "pool " + pool.rules().name() + " has just started and has not listed its machines yet");
+                    .map(pool -> "the manager of pool " + pool.rules().name()
+                            + " has just started and has not listed its machines yet");
         }
     }
 

@@ -95,14 +95,14 @@ public final class Builds implements AutoCloseable {
         } catch (PublishRefusal failed) {
             error = failed.sentence();
         } catch (IOException broken) {
-            error = "the build failed on " + parts.me() + ": " + broken.getMessage() + ". Publish again";
+            error = "the build failed on server " + parts.me() + ": " + broken.getMessage() + ". Publish again";
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
-            error = "Carrel was stopped on " + parts.me() + " during the build. Publish again";
+            error = "Carrel was stopped on server " + parts.me() + " during the build. Publish again";
         } catch (RuntimeException bug) {
             log.error("build failed with an internal error app={} deployment={}", app.app(), deployment.id(), bug);
-            error = "an internal error occurred in Carrel; for details, search the log of " + parts.me() + " for "
-                    + deployment.id();
+            error = "an internal error occurred in Carrel; for details, search the log on server " + parts.me()
+                    + " for " + deployment.id();
         }
         Deployment.Outcome outcome = new Deployment.Outcome(
                 release.isPresent() ? Deployment.State.SUCCEEDED : Deployment.State.FAILED,

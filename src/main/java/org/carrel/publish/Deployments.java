@@ -179,7 +179,7 @@ public final class Deployments implements AutoCloseable {
             return List.of();
         }
         if (status.isEmpty())
-            giveUp(app, deployment, "Carrel was restarted on " + builder + " during the build", isClient);
+            giveUp(app, deployment, "Carrel was restarted on server " + builder + " during the build", isClient);
         else if (status.get().outcome().state() != Deployment.State.RUNNING)
             end(app, deployment, status.get().outcome(), status.get().release());
         return status.map(PublishDesk.BuildStatus::lines).orElse(List.of());

@@ -95,7 +95,7 @@ public final class OtherDesks {
             at(node).learn(app);
         } catch (IOException unheard) {
             log.info(
-                    "could not send the published app's changes to another node node={} app={} cause=\"{}\"",
+                    "could not notify another node of changes to a published app node={} app={} cause=\"{}\"",
                     node,
                     app.app(),
                     unheard.getMessage());
@@ -114,7 +114,7 @@ public final class OtherDesks {
                 Optional<byte[]> first = desk.piece(digest, 0);
                 if (first.isPresent()
                         && !into.copy(new Pieces(desk, digest, first.get())).equals(digest))
-                    why = "the files on " + node.name() + " are corrupt";
+                    why = "the files on node " + node.name() + " are corrupt";
             } catch (InterruptedIOException closing) {
                 throw new InterruptedException("interrupted while downloading an archive");
             } catch (IOException unheard) {

@@ -102,7 +102,7 @@ public record TrialStart(PublishedCatalog catalog, Agent agent, Sessions session
         return new PublishRefusal(
                 503,
                 "could not test whether the app starts: " + why
-                        + ". Publish again later; the installed packages are kept");
+                        + ". The installed packages are kept. Publish again later");
     }
 
     /// A start has a deadline of its own.
@@ -131,8 +131,8 @@ public record TrialStart(PublishedCatalog catalog, Agent agent, Sessions session
     static Optional<String> cause(List<String> lines) {
         Matcher marked = BYTE_ORDER_MARK.matcher(String.join("\n", lines));
         if (marked.find())
-            return Optional.of(marked.group(1) + " starts with a byte order mark (BOM), which R on this"
-                    + " server cannot read; save the file as UTF-8 without BOM");
+            return Optional.of(marked.group(1) + " starts with a byte order mark (BOM). R on this server cannot"
+                    + " read such files; save the file as UTF-8 without BOM");
         for (int i = lines.size() - 1; i >= 0; i--)
             if (TELLING.matcher(lines.get(i)).find())
                 return Optional.of(Stream.concat(

@@ -81,7 +81,8 @@ public final class ClusterSessions implements Sessions {
         try {
             return asking.now();
         } catch (IOException unreached) {
-            log.warn("could not reach the node of a session session={} cause=\"{}\"", id, unreached.getMessage());
+            log.warn(
+                    "could not reach the node that runs a session session={} cause=\"{}\"", id, unreached.getMessage());
             return Optional.empty();
         }
     }

@@ -55,13 +55,12 @@ final class AppResources {
                 Route.get(
                                 ApiWords.APPS + "/{id}/choices",
                                 "getChoices",
-                                "List an app's startup options, with an estimate for"
-                                        + " each option of how soon a session would start")
+                                "List an app's startup options and the estimated wait for a session with each option")
                         .parameter(
                                 "chosen",
                                 Type.TEXT,
                                 "the startup options that are already selected, as"
-                                        + " NAME=VALUE pairs such as size=large,r=4.5")
+                                        + " NAME=VALUE pairs. Example: size=large,r=4.5")
                         .answers(
                                 200,
                                 new Shape.ListOf(ChoiceInfo.class),

@@ -42,13 +42,14 @@ final class AuditResources {
                 .parameter(
                         "user",
                         Type.TEXT,
-                        "return only actions that were performed by this user,"
-                                + " or that affected this user or their sessions")
+                        "return only actions that involve this user: actions by the"
+                                + " user, and actions that affected the user or their sessions")
                 .parameter(
                         "what",
                         Type.TEXT,
-                        "return only these event types, separated by commas: " + String.join(", ", WHATS))
-                .parameter("day", Type.TEXT, "return only entries from this date, such as 2026-12-01")
+                        "return only the event types in this comma-separated list; valid types: "
+                                + String.join(", ", WHATS))
+                .parameter("day", Type.TEXT, "return only entries recorded on this date. Example: 2026-12-01")
                 .parameter("before", Type.TEXT, "to get the next page, pass the 'older' value of the previous response")
                 .parameter(
                         "most",

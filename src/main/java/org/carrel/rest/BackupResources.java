@@ -81,7 +81,7 @@ final class BackupResources {
         if (apiCall.request().proof() != Proof.LOCAL)
             throw apiCall.refuse(
                     403,
-                    "backups can only be created on the node itself; run `carrel"
-                            + " backup` on the node as root or as the user that Carrel runs as");
+                    "backups can only be created on the node itself. Run `carrel backup` on"
+                            + " the node, either as root or as the user that Carrel runs as");
     }
 }

@@ -27,7 +27,7 @@ final class Chosen {
             if (choices == null) return Selection.NONE;
             if (choices.values().stream().anyMatch(Objects::isNull))
                 throw new IllegalArgumentException(
-                        "each startup option must have a value, such as {\"size\": \"large\"}");
+                        "each startup option must have a value. Example: {\"size\": \"large\"}");
             return new Selection(choices);
         });
     }

@@ -109,7 +109,7 @@ final class CourseResources {
                     throw call.refuse(
                             403,
                             "you are not a manager of the app " + app
-                                    + "; ask an administrator to add you to the setting `managers` of that app");
+                                    + "; ask an administrator to add you to the app's `managers` setting");
             courses.book().put(changeable(call, course));
         } catch (IllegalArgumentException senseless) {
             throw call.refuse(400, String.valueOf(senseless.getMessage()));

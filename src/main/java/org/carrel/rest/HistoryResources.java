@@ -46,12 +46,12 @@ final class HistoryResources {
                         Type.TEXT,
                         "return only this user's sessions; only administrators can specify another user")
                 .parameter("app", Type.TEXT, "return only sessions of this app")
-                .parameter("day", Type.TEXT, "return only sessions that ended on this date, such as 2026-12-01")
+                .parameter("day", Type.TEXT, "return only sessions that ended on this date. Example: 2026-12-01")
                 .parameter(
                         "all",
                         Type.YES_OR_NO,
-                        "include the sessions of all users; allowed for"
-                                + " administrators, and for the managers of the app named in `app`")
+                        "include the sessions of all users. Only administrators, and managers"
+                                + " of the app given in the `app` parameter, can use this option")
                 .parameter(
                         "most",
                         Type.WHOLE_NUMBER,

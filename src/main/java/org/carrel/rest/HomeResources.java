@@ -78,14 +78,14 @@ final class HomeResources {
                                 "the user does not exist, or you asked about another user and are not an administrator")
                         .by(this::one),
                 Route.post(ONE + "/restore", "restoreHome", "Restore a user's home directory from its newest replica")
-                        .answers(200, one, "the restored home directory, now on the node that stored the replica")
+                        .answers(
+                                200,
+                                one,
+                                "the restored home directory, which is now on the node where the replica was stored")
                         .fails(
                                 404,
                                 "the user does not exist, or you asked about another user and are not an administrator")
-                        .fails(
-                                409,
-                                "the home directory has no replica, or the node that"
-                                        + " stores the home directory is still reachable")
+                        .fails(409, "the home directory has no replica, or its current node is still reachable")
                         .by(this::restore),
                 Route.post(ONE + "/move", "moveHome", "Move a user's home directory to another node")
                         .to(Access.ADMIN)

@@ -48,7 +48,7 @@ final class MetadataResources {
                         .fails(404, "the node does not exist")
                         .fails(503, "the node is not responding")
                         .by(apiCall -> now(apiCall, Metadata.Change.NOTHING)),
-                Route.post(ALL, "changeMetadata", "Set and remove metadata entries of a node in one atomic change")
+                Route.post(ALL, "changeMetadata", "Set and remove a node's metadata entries in one atomic change")
                         .to(Access.ADMIN)
                         .takes(MetadataRequest.class)
                         .answers(200, all, "all metadata entries of the node after the change")

@@ -99,7 +99,8 @@ final class NodeResources {
                         .fails(404, "the node does not exist")
                         .fails(
                                 409,
-                                "the node is still reachable, or 'revoke' was sent to a node that cannot revoke other nodes")
+                                "the node is still reachable, or the request used 'revoke' but"
+                                        + " the node that received it cannot revoke other nodes")
                         .by(this::forget),
                 Route.get(ApiWords.TIMELINE, "timeline", "List recent node events, newest first")
                         .answers(200, new Shape.ListOf(HappenedInfo.class), "at most " + NodeTimeline.MOST + " events")
@@ -199,7 +200,7 @@ final class NodeResources {
                 throw apiCall.refuse(
                         404,
                         UnknownNames.noNode(views.current())
-                                + "; if the node is no longer listed, specify the node's ID, which you can find in the log");
+                                + "; if the node is no longer listed, find its ID in the log and specify that ID");
             case ShutOuts.Answer.Impossible(var why) -> throw apiCall.refuse(409, why);
         };
     }

@@ -157,7 +157,7 @@ final class OpenApi {
         if (type == long.class || type == Long.class) return Map.of("type", "integer", "format", "int64");
         if (type == double.class || type == Double.class) return Map.of("type", "number", "format", "double");
         throw new IllegalStateException(
-                "internal error: a field of an API record has a type with no OpenAPI schema: " + type);
+                "internal error: no OpenAPI schema exists for the type of an API record field: " + type);
     }
 
     private static Map<String, Object> parameter(

@@ -38,7 +38,8 @@ final class OwnAccountResources {
                 Route.post(
                                 ApiWords.CONFIRMATION,
                                 "confirm",
-                                "Confirm your password in the browser before a sensitive change, such as editing users")
+                                "Confirm your password in the browser before you"
+                                        + " edit users or make another sensitive change")
                         .takes(ConfirmationRequest.class)
                         .answers(
                                 200,
@@ -70,7 +71,7 @@ final class OwnAccountResources {
         if (apiCall.request().proof() != Proof.COOKIE)
             throw apiCall.refuse(
                     409,
-                    "password confirmation is only for browsers; API clients must send the user"
+                    "password confirmation is only for browsers. API clients must send the user"
                             + " name and password with the request itself (HTTP Basic authentication)");
         ConfirmationRequest given = apiCall.body(ConfirmationRequest.class);
         UserId asker = apiCall.asker().person();

@@ -15,12 +15,13 @@ import org.carrel.port.Pools.Rented;
 
 /// What the REST interface says of a pool.
 final class PoolMapper {
-    private static final String NOT_OURS = "this machine was launched by another pool manager or with different"
-            + " settings, and may be in use; if it is not in use, terminate it now";
+    private static final String NOT_OURS =
+            "this machine was launched by another pool manager, or was launched with different"
+                    + " settings. Someone may be using the machine. If it is not in use, terminate it now";
 
     private static final String NOT_THERE =
-            "an earlier launch request for this pool slot used different parameters, and the cloud"
-                    + " provider lists no machine for that request; the slot becomes free again in a few minutes";
+            "an earlier launch request for this pool slot used different parameters. The cloud"
+                    + " provider lists no machine for that request. The slot will be free again in a few minutes";
 
     private PoolMapper() {}
 

@@ -47,8 +47,8 @@ final class PoolResources {
                 change(
                                 "resize",
                                 "resizePool",
-                                "Resize a pool; the new size overrides the settings"
-                                        + " file until you change the size in that file")
+                                "Resize a pool. The new size overrides the size in the"
+                                        + " settings file until you change that setting")
                         .takes(PoolSizeRequest.class)
                         .by(this::resize),
                 change(

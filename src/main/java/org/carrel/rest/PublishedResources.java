@@ -98,7 +98,8 @@ final class PublishedResources {
                 changing(Route.post(
                                 ONE + "/versions",
                                 "uploadVersion",
-                                "Upload a new version of an app as a tar.gz archive that contains manifest.json"))
+                                "Upload a new version of an app. The upload must be a"
+                                        + " tar.gz archive that contains manifest.json"))
                         .takesFile("application/gzip")
                         .answers(
                                 201,
@@ -110,12 +111,12 @@ final class PublishedResources {
                 changing(Route.post(
                                 ONE + "/deployments",
                                 "deployVersion",
-                                "Deploy a version of an app, either live or as a preview"))
+                                "Deploy a version of an app, either as the live version or as a preview"))
                         .takes(PublishedDeploymentRequest.class)
                         .answers(
                                 202,
                                 new Shape.Record(PublishedDeployment.class),
-                                "the new deployment; if the version was built earlier, the deployment is already finished")
+                                "the new deployment; it finishes immediately if the version has already been built")
                         .by(refusing(this::deploy)),
                 Route.get(ONE + "/deployments/{id}", "deploymentLog", "Get the status and the log of a deployment")
                         .to(Access.USE_OR_PUBLISH)
@@ -124,7 +125,7 @@ final class PublishedResources {
                         .parameter(
                                 "wait",
                                 Type.WHOLE_NUMBER,
-                                "how many seconds to wait for new log lines or for the deployment to finish; at most 5")
+                                "how many seconds (at most 5) to wait for new log lines or for the deployment to finish")
                         .answers(
                                 200,
                                 new Shape.Record(PublishedLog.class),

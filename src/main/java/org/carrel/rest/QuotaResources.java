@@ -73,7 +73,7 @@ final class QuotaResources {
                 Route.get(
                                 ApiWords.QUOTAS,
                                 "listQuotas",
-                                "List users' quotas and current usage, starting with users who have reached a limit")
+                                "List users' quotas and current usage; users who have reached a limit are listed first")
                         .to(Access.ADMIN)
                         .parameter(
                                 "limited",
@@ -82,15 +82,14 @@ final class QuotaResources {
                         .answers(
                                 200,
                                 new Shape.ListOf(QuotaInfo.class),
-                                "the quotas of all users who have a session, a"
-                                        + " temporary quota increase or recorded session time")
+                                "the quotas of all users who have any of these: a session, a"
+                                        + " temporary quota increase, or recorded session time")
                         .by(this::list),
                 Route.get(ONE, "getQuota", "Get your quota and usage; administrators can get them for any user")
                         .answers(
                                 200,
                                 one,
-                                "the user's limits and temporary quota increases, and the"
-                                        + " session time that the user has used this week")
+                                "the user's limits, temporary quota increases, and session time used this week")
                         .fails(
                                 404,
                                 "the user does not exist, or you asked about another user and are not an administrator")

@@ -95,8 +95,8 @@ final class SessionResources {
                         .parameter(
                                 "all",
                                 Type.YES_OR_NO,
-                                "include the sessions of all users; allowed for"
-                                        + " administrators, and for the managers of the app named in `app`")
+                                "include the sessions of all users. Only administrators, and managers"
+                                        + " of the app given in the `app` parameter, can use this option")
                         .answers(200, new Shape.ListOf(SessionInfo.class), "the sessions")
                         .by(this::list),
                 Route.post(

@@ -87,8 +87,8 @@ final class SharingResources {
                         .answers(
                                 200,
                                 sharing,
-                                "the sharing state of the session; if the app lets"
-                                        + " administrators join without approval, you have already joined")
+                                "the sharing state of the session. If the app lets administrators join"
+                                        + " without approval, this request joins the session immediately")
                         .fails(404, ABSENT)
                         .fails(409, REFUSED)
                         .by(this::ask),

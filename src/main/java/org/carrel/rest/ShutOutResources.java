@@ -44,7 +44,7 @@ final class ShutOutResources {
                 Route.delete(
                                 ApiWords.SHUT_OUT + "/{node}",
                                 "letIn",
-                                "Allow a revoked node, identified by ID or name, to connect to the cluster again")
+                                "Allow a revoked node to connect to the cluster again; specify the node by ID or name")
                         .to(Access.ADMIN)
                         .answers(200, new Shape.Record(ShutOutInfo.class), "the node that is no longer revoked")
                         .fails(404, "no revoked node has this name or ID")

@@ -53,7 +53,7 @@ final class TicketResources {
                         .parameter(
                                 "chosen",
                                 Type.TEXT,
-                                "the selected startup options, as NAME=VALUE pairs such as size=large,r=4.5")
+                                "the selected startup options, as NAME=VALUE pairs. Example: size=large,r=4.5")
                         .answers(
                                 200,
                                 new Shape.Stream(),

@@ -41,7 +41,7 @@ final class UsageResources {
                 .parameter(
                         "from",
                         Type.TEXT,
-                        "the first day of the report, such as 2026-12-01; default: the first day of this month")
+                        "the first day of the report (example: 2026-12-01); default: the first day of this month")
                 .parameter("to", Type.TEXT, "the last day of the report, inclusive; default: today")
                 .parameter(
                         "step",
@@ -74,7 +74,7 @@ final class UsageResources {
             throw apiCall.refuse(
                     400,
                     "step: the report would have more than 1000 periods;"
-                            + " use a longer period or a shorter date range");
+                            + " use a larger step or a shorter date range");
         boolean machines = apiCall.flag("machines");
         if (machines && !apiCall.asker().isAdmin())
             throw apiCall.refuse(403, "machines: only administrators can view the usage of cloud machines");

@@ -69,7 +69,7 @@ final class UserResources {
                         .answers(
                                 201,
                                 new Shape.Record(UserInvitation.class),
-                                "the new user; the user exists on all nodes")
+                                "the new user, who now exists on all nodes")
                         .fails(409, "a user with this name already exists, or the user cannot be added")
                         .by(this::add),
                 change("groups", "setGroups", "Add a user to groups or remove the user from groups")
@@ -78,8 +78,7 @@ final class UserResources {
                 change(
                                 "password",
                                 "setPassword",
-                                "Set a user's password and sign the user out of all"
-                                        + " browsers where the old password was used")
+                                "Set a user's password. Browsers that signed in with the old password are signed out")
                         .takes(PasswordRequest.class)
                         .by(call -> changed(
                                 call,
@@ -292,7 +291,7 @@ final class UserResources {
                 || !names.stream().allMatch(it -> it != null && it.matches("[a-zA-Z0-9_][a-zA-Z0-9_.@-]{0,63}")))
             throw apiCall.refuse(
                     400,
-                    "groups: must be at most 64 group names, each containing"
+                    "groups: must be at most 64 group names. A name can contain"
                             + " only letters, digits and the characters `_ . @ -`");
         return Set.copyOf(names);
     }

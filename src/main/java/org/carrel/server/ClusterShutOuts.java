@@ -15,8 +15,8 @@ import org.carrel.trust.Trust;
 /// Shuts machines out of the cluster, where its private key is. A node that is alone knows no other.
 final class ClusterShutOuts implements ShutOuts {
     private static final Answer NO_KEY =
-            new Answer.Impossible("this node joined with a token and does not have the cluster's"
-                    + " private key; run the command on a node that has the key");
+            new Answer.Impossible("this node does not have the cluster's private key, because it"
+                    + " joined with a token; run the command on a node that has the key");
 
     private final Optional<Trust> trust;
     private final Views members;

@@ -134,8 +134,8 @@ final class ClusterSide implements AutoCloseable {
         if (!Privileges.isRoot())
             throw new IOException("a cluster node must be started as root. Otherwise, sessions would run"
                     + " as the same user as Carrel and could read the cluster key "
-                    + settings.cluster().key()
-                    + ". Start Carrel as root, or move the key elsewhere to run a single node");
+                    + settings.cluster().key() + ". Start Carrel as root. To run a single node without"
+                    + " a cluster instead, move the key elsewhere");
         return Optional.of(ClusterKey.open(settings.cluster().key()));
     }
 
@@ -276,10 +276,10 @@ final class ClusterSide implements AutoCloseable {
         Path aside = ledger.resolve("ledger.of-" + other);
         if (Books.layAside(ledger, aside))
             log.warn(
-                    "this disk appears to be a copy of another node's disk. That node's usage ledger"
-                            + " was moved to a separate directory to avoid counting its usage twice. If the"
-                            + " disk was moved here rather than copied, stop Carrel and move the ledger files"
-                            + " back to their original directory. current_directory={} original_directory={}",
+                    "this disk appears to be a copy of another node's disk. Carrel moved the copied usage"
+                            + " ledger to a separate directory to avoid counting the same usage twice. If the disk"
+                            + " is not a copy and was only moved here, stop Carrel and move the ledger files back to"
+                            + " their original directory. current_directory={} original_directory={}",
                     aside,
                     ledger);
         return me;
@@ -322,11 +322,12 @@ final class ClusterSide implements AutoCloseable {
     /// Tokens for machines that shall become nodes; only where the cluster's private key is.
     Invites.Invited invite(Duration life, Set<String> words) {
         if (peering.isEmpty())
-            return new Invites.Invited.Impossible("this node is not part of a cluster; create one with `carrel init`");
+            return new Invites.Invited.Impossible(
+                    "this node is not part of a cluster; create a cluster with `carrel init`");
         Optional<JoinServer> joins = peering.get().joins();
         if (joins.isEmpty())
-            return new Invites.Invited.Impossible("this node joined with a token and does not have the cluster's"
-                    + " private key; run the command on a node that has the key");
+            return new Invites.Invited.Impossible("this node does not have the cluster's private key, because it"
+                    + " joined with a token; run the command on a node that has the key");
         Set<Role> roles = words.stream().flatMap(word -> Role.of(word).stream()).collect(Collectors.toSet());
         return joins.get()
                 .invite(life, roles)
@@ -369,8 +370,8 @@ final class ClusterSide implements AutoCloseable {
         for (DoorCounts.Turned why : DoorCounts.Turned.values())
             metrics.counter(
                     "carrel_door_turned_away",
-                    "Connections from other nodes, including connections to"
-                            + " sessions, that were rejected at the peer port",
+                    "Connections from other nodes that were rejected at the"
+                            + " peer port (includes connections to sessions)",
                     Map.of("why", why.word()),
                     () -> counts.turned(why));
         for (PeerRefusals.Cause cause : PeerRefusals.Cause.values())
@@ -390,7 +391,10 @@ final class ClusterSide implements AutoCloseable {
         metrics.gauge(
                 "carrel_door_streams", "Open connections to sessions through the peer port", Map.of(), counts::streams);
         metrics.counter(
-                "carrel_door_opened", "Connections opened to sessions through the peer port", Map.of(), counts::opened);
+                "carrel_door_opened",
+                "Total connections to sessions that were opened through the peer port",
+                Map.of(),
+                counts::opened);
         metrics.gauge(
                 "carrel_certificate_until",
                 "Expiry time of this node's certificate, in seconds since 1970",

@@ -82,8 +82,7 @@ final class InCluster implements Members, AutoCloseable {
                 () -> membership.isMember() ? 1 : 0);
         metrics.counter(
                 "carrel_cluster_candidates_passed_over",
-                "Discovered peer candidates that were ignored because"
-                        + " the maximum number of candidates was reached",
+                "Discovered peers that were ignored because the list of peer candidates was full",
                 Map.of(),
                 membership::passedOver);
     }

@@ -66,10 +66,12 @@ public final class KindRegistry {
         if (kind == null) return Optional.of("this version of Carrel does not support the app kind " + app.kind());
         if (app.service().flatMap(Service::front).isPresent() && !hasFront(app))
             return Optional.of("`port` is only for app kinds that do not use HTTP (" + withFronts()
-                    + "); a service of kind " + app.kind() + " is reached by its host name");
+                    + "). Clients reach a service of kind " + app.kind() + " by its host name");
         if (app.isContained() && !traits.has(app.kind(), KindTrait.FITS_IN_CONTAINERS))
-            return Optional.of("apps of kind " + app.kind() + " cannot run in containers; use `kind: "
-                    + traits.namesWith(KindTrait.RUNS_ANY_IMAGE) + "` with a command that serves HTTP on `{port}`");
+            return Optional.of(
+                    "apps of kind " + app.kind() + " cannot run in containers. To use a container, set `kind: "
+                            + traits.namesWith(KindTrait.RUNS_ANY_IMAGE)
+                            + "` and specify a command that serves HTTP on `{port}`");
         return kind.obstacle(app);
     }
 

@@ -163,9 +163,9 @@ public final class Launchers implements AutoCloseable {
                     && Files.getAttribute(file, "unix:gid").equals(account.gid())) return;
             throw new IOException(
                     file + " must be readable by Carrel's group " + account.gid()
-                            + ", but its permissions could not be changed (" + fixed.getReason()
-                            + "). If the file is mounted read-only, change the original file: run `chgrp "
-                            + account.gid() + "` and `chmod g+r` on it, or run `chmod o+r`",
+                            + ", but the file's permissions could not be changed (" + fixed.getReason()
+                            + "). If the file is mounted read-only, change the original file. Either run `chgrp "
+                            + account.gid() + "` and `chmod g+r` on it, or run `chmod o+r` on it",
                     fixed);
         }
     }

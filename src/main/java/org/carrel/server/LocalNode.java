@@ -118,7 +118,7 @@ final class LocalNode implements Node {
     }
 
     private static <T> T there(Optional<T> part, String what) throws IOException {
-        return part.orElseThrow(() -> new IOException("this node has no " + what + ", or it is still starting"));
+        return part.orElseThrow(() -> new IOException("this node has no " + what + ", or the node is still starting"));
     }
 
     @Override

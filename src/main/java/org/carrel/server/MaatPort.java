@@ -95,7 +95,7 @@ final class MaatPort implements AutoCloseable {
         face.asked()
                 .forEach((word, count) -> metrics.counter(
                         "carrel.maat.requests",
-                        "Load balancer requests to place a user on this node, by response",
+                        "Requests from a load balancer to place a user on this node, grouped by response",
                         Map.of("answer", word),
                         count::sum));
         metrics.counter(
@@ -110,7 +110,8 @@ final class MaatPort implements AutoCloseable {
                 face::hasty);
         metrics.gauge(
                 "carrel.maat.waiting",
-                "Users sent to this node by a load balancer who are still waiting for their process to start",
+                "Users who were sent to this node by a load balancer and"
+                        + " are still waiting for their process to start",
                 Map.of(),
                 face::waiting);
     }

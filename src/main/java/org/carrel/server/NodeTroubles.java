@@ -28,24 +28,24 @@ record NodeTroubles(LiveAppCatalog catalogue, UsersFile users, List<Troubles> mo
                 .map(line -> new Trouble(
                         "settings",
                         line,
-                        "fix the settings file; `carrel check` shows the line."
-                                + " Until then, Carrel keeps the previous list of apps"))
+                        "fix the settings file; `carrel check` shows which line is wrong."
+                                + " Until the file is fixed, Carrel keeps the previous list of apps"))
                 .toList();
     }
 
     static List<Trouble> users(Path file, List<Fault> faults) {
         return faults.stream()
                 .limit(MOST)
-                .map(fault -> fault.line() == 0
-                        ? new Trouble(
-                                "users",
-                                file + ": " + fault.what(),
-                                "fix the users file; Carrel reloads it automatically")
-                        : new Trouble(
-                                "users",
-                                file + ":" + fault.line() + ": " + fault.what(),
-                                "fix this line; Carrel ignores the line until it is"
-                                        + " fixed, and reloads the users file automatically"))
+                .map(
+                        fault -> fault.line() == 0
+                                ? new Trouble(
+                                        "users",
+                                        file + ": " + fault.what(),
+                                        "fix the users file; Carrel reloads it automatically")
+                                : new Trouble(
+                                        "users",
+                                        file + ":" + fault.line() + ": " + fault.what(),
+                                        "fix this line; until then, Carrel ignores it. Carrel reloads the users file automatically"))
                 .toList();
     }
 }

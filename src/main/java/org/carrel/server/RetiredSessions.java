@@ -53,7 +53,7 @@ final class RetiredSessions {
             Thread.currentThread().interrupt();
         } catch (IllegalArgumentException malformed) {
             log.warn(
-                    "ignored an invalid message about open session connections from the previous Carrel process",
+                    "the previous Carrel process sent an invalid list of open connections; the list was ignored",
                     malformed);
         }
     }

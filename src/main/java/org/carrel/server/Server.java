@@ -622,8 +622,7 @@ public final class Server implements AutoCloseable {
                 () -> opened.ends().getEpochSecond());
         metrics.gauge(
                 "carrel_certificate_faults",
-                "1 if the TLS certificate is about to expire, or if the"
-                        + " certificate files were changed and cannot be loaded",
+                "1 if the TLS certificate is about to expire, or if changed certificate files cannot be loaded",
                 Map.of(),
                 () -> opened.problem().isPresent() ? 1 : 0);
         return Optional.of(opened);

@@ -167,7 +167,7 @@ public final class ServerProcess {
                     successor -> asked.add(Optional.of(successor))));
         } catch (IOException | IllegalArgumentException without) {
             log.warn(
-                    "could not open the control socket, so `carrel upgrade` will not work cause=\"{}\"",
+                    "`carrel upgrade` will not work, because the control socket could not be opened cause=\"{}\"",
                     without.toString());
             return Optional.empty();
         }

@@ -99,8 +99,8 @@ public final class StartupChecks {
         if (isInUse(agent))
             throw new StartException("Carrel is already running with the state directory " + state
                     + ". To restart it without disconnecting users, run `systemctl reload"
-                    + " carrel` (or `carrel upgrade` if Carrel is not a systemd service)."
-                    + " To run a second Carrel, choose another directory with " + words.anotherState());
+                    + " carrel`. If Carrel is not a systemd service, run `carrel upgrade`"
+                    + " instead. To run a second Carrel, choose another directory with " + words.anotherState());
     }
 
     /// @param agent directory of the agent's own files

@@ -73,7 +73,7 @@ final class UsageLedger implements AutoCloseable {
                 books::lost);
         metrics.gauge(
                 "carrel.ledger.faults",
-                "1 while the usage ledger or its database cannot be written",
+                "1 while writes to the usage ledger or its database are failing",
                 Map.of(),
                 () -> troubles().present().isEmpty() ? 0 : 1);
     }
@@ -134,8 +134,8 @@ final class UsageLedger implements AutoCloseable {
                 .map(what -> new Trouble(
                         "ledger",
                         what,
-                        "fix the cause; sessions keep running, and their usage is"
-                                + " recorded once the ledger can be written again"))
+                        "fix the cause. Meanwhile, sessions keep running. Their usage"
+                                + " will be recorded once the ledger can be written again"))
                 .toList();
     }
 

@@ -94,7 +94,7 @@ final class Invariants {
         if (live > spec.places() || committed.memoryBytes() > spec.gib() * Host.GIB)
             fail(
                     "P1",
-                    agent.host.name + " is over capacity: it runs " + live + " sessions that reserve " + committed
+                    agent.host.name + " is over capacity: its " + live + " sessions reserve a total of " + committed
                             + ", but its capacity is only " + spec);
     }
 
@@ -104,8 +104,8 @@ final class Invariants {
         if (agent.now().isAfter(since.plus(limit)))
             fail(
                     "P4",
-                    session.id() + " was reserved at " + since + ", and the reservation has still not expired at "
-                            + agent.now());
+                    session.id() + " was reserved at time " + since
+                            + ", and the reservation had still not expired at time " + agent.now());
     }
 
     private void begun(SimulatedAgent agent, Session session) {
@@ -126,8 +126,9 @@ final class Invariants {
                     if (live.key().equals(session.key()) && live.state().isLive())
                         fail(
                                 "P7",
-                                session.key() + " was started on " + agent.host.name + " as " + session.id()
-                                        + " while it was already running on " + other.host.name + " as " + live.id());
+                                session.key() + " was started on node " + agent.host.name + " with the ID "
+                                        + session.id() + " while it was already running on node " + other.host.name
+                                        + " with the ID " + live.id());
     }
 
     void reserved(SimulatedAgent agent, PlacementCall.Reserve reserve, NodeAnswer answer) {
@@ -157,9 +158,9 @@ final class Invariants {
                                 && gateway.toldFor(other, reserve.key()) - promises.underWay(reserve.token()) > TOLD)
                             fail(
                                     "P7",
-                                    reserve.key() + " was started on " + agent.host.name + " by gateway "
+                                    reserve.key() + " was started on node " + agent.host.name + " by gateway "
                                             + gateway.number
-                                            + ", although the gateway knew that the session was already running on "
+                                            + ", although the gateway knew that the session was already running on node "
                                             + other.name);
     }
 

@@ -68,8 +68,8 @@ final class Promises {
         if (promised.compareTo(token) > 0)
             Invariants.fail(
                     "P7",
-                    reserve.key() + " was started on " + agent.host.name + " with the outdated fencing token " + token
-                            + ", although that node had already responded to a request with the newer token "
+                    reserve.key() + " was started on node " + agent.host.name + " with the outdated fencing token "
+                            + token + ". That node had already responded to a request that carried the newer token "
                             + promised);
         begunIn.put(session.id(), token);
         // a copy of a reservation that was refused can still come and find room; its asker takes it back
@@ -88,8 +88,8 @@ final class Promises {
             if (isSameAsker && !refused.contains(new Refusal(other, token)))
                 Invariants.fail(
                         "P7",
-                        reserve.key() + " was started on " + agent.host.name
-                                + " although the same request already had a reservation on " + other.host.name
+                        reserve.key() + " was started on node " + agent.host.name
+                                + ", although the same request already had a reservation on node " + other.host.name
                                 + " for session " + live.id());
         }
     }

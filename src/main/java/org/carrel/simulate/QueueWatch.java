@@ -100,9 +100,8 @@ final class QueueWatch {
             else if (world.agenda.now() - entry.getValue().at() > SERVED_WITHIN)
                 Invariants.fail(
                         "P15",
-                        entry.getKey().asker + " has been waiting in the queue since time "
-                                + entry.getKey().inLineSince / 1e6 + " s and was overtaken by "
-                                + entry.getValue().by() + " at time "
+                        entry.getKey().asker + " entered the queue at time " + entry.getKey().inLineSince / 1e6
+                                + " s and was overtaken by " + entry.getValue().by() + " at time "
                                 + entry.getValue().at() / 1e6 + " s");
         }
     }

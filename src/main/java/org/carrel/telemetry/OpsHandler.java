@@ -72,7 +72,9 @@ public final class OpsHandler implements Handler {
     private static Answer.Whole refuse(Request request) {
         int status = request.principal().isEmpty() ? 401 : 403;
         Answer.Whole answer = Answer.text(
-                status, "to read metrics, use a token with the scope metrics, or connect from this machine\n");
+                status,
+                "to read metrics, use a token with the scope `metrics`, or"
+                        + " connect from the machine that Carrel runs on\n");
         return status == 401 ? answer.with("WWW-Authenticate", "Bearer realm=\"carrel\"") : answer;
     }
 

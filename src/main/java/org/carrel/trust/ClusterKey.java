@@ -69,7 +69,7 @@ public final class ClusterKey {
     public static void make(Path directory, ClusterName cluster, Instant now) throws IOException {
         if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS))
             throw new IOException(
-                    directory + " already exists and was not changed; to create a key for a new cluster, move"
+                    directory + " already exists and was not changed. To create a key for a new cluster, move"
                             + " this directory away first, or choose another directory with --key DIR");
         KeyPair keys = Certificates.newKeys();
         byte[] secret = new byte[SECRET_BYTES];
@@ -221,8 +221,8 @@ public final class ClusterKey {
 
     /// @throws IllegalStateException when it can't sign: see `canSign`
     PrivateKey key() {
-        return key.orElseThrow(
-                () -> new IllegalStateException("this node does not have the cluster's private key and cannot sign"));
+        return key.orElseThrow(() -> new IllegalStateException(
+                "this node cannot create signatures because it does not have the cluster's private key"));
     }
 
     /// for a node that joins; as secret as the files

@@ -19,8 +19,8 @@ public final class PeerRefusals {
         /// signed by another key
         FOREIGN("the peer's certificate is from a different cluster; if the peer should be"
                 + " in this cluster, copy this cluster's key directory to the peer"),
-        EXPIRED("the peer's certificate has expired; nodes renew"
-                + " certificates automatically, so check the peer's clock and log"),
+        EXPIRED("the peer's certificate has expired, although nodes normally renew"
+                + " certificates automatically; check the peer's clock and log"),
         /// begins in the future
         EARLY("the peer's certificate is not valid yet; check the clocks of both nodes"),
         /// signed by this cluster and still no node's certificate

@@ -189,10 +189,10 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
     private static String closed(String file) {
         try {
             Object group = Files.getAttribute(Path.of("/proc/self"), "unix:gid");
-            return "permission denied for the user that Carrel runs as; run: chgrp " + group + " " + file
+            return "the user that Carrel runs as has no read permission; run: chgrp " + group + " " + file
                     + " && chmod g+r " + file;
         } catch (IOException unknown) {
-            return "permission denied for the user that Carrel runs as";
+            return "the user that Carrel runs as has no read permission";
         }
     }
 }

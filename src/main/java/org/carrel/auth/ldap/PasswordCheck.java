@@ -40,8 +40,7 @@ final class PasswordCheck {
             if (!code.isConnectionUsable() || NOT_LIKE_THIS.contains(code)) throw refused;
             return Optional.of(byPolicy(refused.getBindResult())
                     .or(() -> byReason(String.valueOf(refused.getDiagnosticMessage())))
-                    .orElseGet(() ->
-                            new Verdict.Challenge("the session closed the connection before sending its greeting")));
+                    .orElseGet(() -> new Verdict.Challenge("wrong password")));
         }
     }
 

@@ -184,7 +184,7 @@ public final class OidcProvider implements RedirectProvider {
             Date asked = claims.getDateClaim("auth_time");
             if (asked == null)
                 return new Verdict.Refused("the ID token has no `auth_time` claim; enable the claim at the"
-                        + " identity provider, where it may be listed as an optional claim");
+                        + " identity provider. It may be listed under optional claims");
             if (asked.toInstant().isBefore(attempt.began().minus(SKEW)))
                 return new Verdict.Refused("the identity provider did not re-authenticate the user");
         }

@@ -28,8 +28,8 @@ public record PamService(String name, Optional<Path> directory) {
     Optional<String> codes() {
         return OneTimeCodes.module(place(), name)
                 .map(module -> module + " asks for a one-time code, but the sign-in page has no field for it. Use a PAM"
-                        + " service without this module, or add the forward_pass option to"
-                        + " pam_google_authenticator.so. With that option, users type the code after their password");
+                        + " service without this module. Alternatively, add the forward_pass option to"
+                        + " pam_google_authenticator.so, so that users can type the code after their password");
     }
 
     private Path place() {

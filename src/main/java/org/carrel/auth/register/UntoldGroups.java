@@ -35,10 +35,10 @@ final class UntoldGroups implements Troubles {
         return last.entrySet().stream()
                 .map(it -> new Trouble(
                         "users",
-                        "the identity provider " + it.getKey() + " did not send the groups of " + it.getValue().user
-                                + ", so the last known groups are used",
-                        "configure the identity provider to send groups; in Entra ID,"
-                                + " send only the groups that are assigned to the application"))
+                        "the identity provider " + it.getKey() + " did not send the groups of user "
+                                + it.getValue().user + "; Carrel is using the user's last known groups",
+                        "configure the identity provider to send groups. For Entra ID, configure"
+                                + " it to send only the groups that are assigned to the application"))
                 .toList();
     }
 }

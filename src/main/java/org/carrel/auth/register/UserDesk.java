@@ -73,16 +73,16 @@ public final class UserDesk {
     public Outcome add(UserId name, Optional<PasswordHash> password, Set<String> groups)
             throws IOException, InterruptedException {
         if (file.find(name).isPresent())
-            return new Outcome.Refused(name
-                    + " is defined in the users file; edit the user in that file, or remove the user's line first");
+            return new Outcome.Refused(name + " is defined in the users file; edit the user there, or"
+                    + " remove the user from that file and try again");
         return switch (elsewhere.of(name)) {
             case Standing.Free() -> take(name, password, groups);
             case Standing.Taken(var at) ->
                 new Outcome.Refused(name + " is defined in the users file on " + at
                         + "; choose a different name, or import that file with `carrel user import`");
             case Standing.Untold(var by) ->
-                new Outcome.Refused(by + " did not respond to a request for the names in its users"
-                        + " file; try again in a moment, or upgrade that node");
+                new Outcome.Refused(by + " did not respond when Carrel checked its users file;"
+                        + " try again in a moment, or upgrade that node");
         };
     }
 
@@ -139,8 +139,8 @@ public final class UserDesk {
     public Outcome password(UserId name, PasswordHash password) throws IOException, InterruptedException {
         Optional<RegisteredUser> user = user(name);
         if (user.filter(it -> !mayHavePassword(it)).isPresent())
-            return new Outcome.Refused(name + " signs in with "
-                    + user.get().subject().get().provider() + "; change the password at that identity provider");
+            return new Outcome.Refused(name + " signs in through the identity provider "
+                    + user.get().subject().get().provider() + "; change the password there");
         return change(
                 name, it -> new Administered(it.revision(), it.state(), it.groups(), Optional.of(password.text())));
     }

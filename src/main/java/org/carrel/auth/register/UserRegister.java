@@ -150,8 +150,7 @@ public final class UserRegister implements UserDirectory, SharedUsers, Troubles,
             Optional<RegisteredUser> present = user(it.user());
             if (present.isEmpty() && users.size() + changed.size() >= USERS_MOST) {
                 LOG.error(
-                        "could not store a user received from another node,"
-                                + " because the user registry is full user={}",
+                        "the user registry is full, so a user record from another node was not stored user={}",
                         it.user());
                 continue;
             }

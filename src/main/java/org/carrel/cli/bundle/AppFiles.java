@@ -141,7 +141,7 @@ final class AppFiles {
     }
 
     private UnpublishableException tooMany() {
-        return new UnpublishableException(
-                root + " has more than 100,000 files. Add the files that the app does not need to .rscignore.");
+        return new UnpublishableException(root + " has more than 100,000 files. To exclude files that"
+                + " the app does not need, list them in .rscignore.");
     }
 }

@@ -72,7 +72,8 @@ public final class MaatFace implements Handler {
         if (!from.isLoopbackAddress() && !rules.mayAsk().test(from)) {
             strangers.increment();
             sayNow(
-                    "maat request refused because the client's IP address is not allowed from={} total_refused={}",
+                    "refused a Maât request because the client's IP"
+                            + " address is not allowed from={} total_refused={}",
                     from.getHostAddress(),
                     strangers.sum());
             return Answer.text(403, "403: your IP address is not listed in the faces.maat.from setting\n");
@@ -80,7 +81,7 @@ public final class MaatFace implements Handler {
         if (isHasty()) {
             hasty.increment();
             sayNow(
-                    "maat request refused because the rate limit was exceeded from={} total_refused={}",
+                    "refused a Maât request because the rate limit was exceeded from={} total_refused={}",
                     from.getHostAddress(),
                     hasty.sum());
             return Answer.text(429, "429: rate limit exceeded; the limit is " + PER_SECOND + " requests per second\n")

@@ -17,7 +17,7 @@ public record Selection(Map<String, String> options) {
         options.forEach((choice, option) -> require(
                 Choice.isName(choice) && Choice.isOption(option),
                 "choice and option names can contain only letters,"
-                        + " digits, \".\", \"_\" and \"-\", as in `size=large`"));
+                        + " digits, \".\", \"_\" and \"-\". Example: `size=large`"));
         options = Collections.unmodifiableSortedMap(new TreeMap<>(options));
     }
 

@@ -20,6 +20,6 @@ public record Guests(int number, Resources take) {
         return number == 0
                 ? shortage
                 : shortage + ". " + number + (number == 1 ? " guest is" : " guests are")
-                        + " also using this server, signed in to RStudio directly instead of through Carrel";
+                        + " also using this server. Guests sign in to RStudio directly instead of through Carrel";
     }
 }

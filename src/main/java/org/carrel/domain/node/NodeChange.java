@@ -104,7 +104,8 @@ final class NodeChange {
 
     private NodeAnswer share(NodeEvent.Share share) {
         Optional<Session> session = sessions.session(share.id()).filter(it -> it.state() instanceof Ready);
-        if (session.isEmpty()) return new NodeAnswer.Impossible("this session is not running; no one else can join it");
+        if (session.isEmpty())
+            return new NodeAnswer.Impossible("this session is not running, so no one else can join it");
         Sharing before = session.get().sharing();
         return switch (before.on(share.change(), share.by(), session.get().owner(), now)) {
             case Sharing.Outcome.Refused(var why) -> new NodeAnswer.Impossible(why);

@@ -19,7 +19,7 @@ final class RendezvousHash {
     record Entrant(NodeName node, long weight) {
         Entrant {
             if (weight < 1)
-                throw new IllegalArgumentException("the weight of " + node + " must be at least 1, not " + weight);
+                throw new IllegalArgumentException("the weight of node " + node + " must be at least 1, not " + weight);
         }
     }
 

@@ -24,11 +24,11 @@ public record EngineGuarantees(Duration round, Duration lag) {
     public EngineGuarantees {
         require(
                 lag.toSeconds() >= 1,
-                "`lag` must be at least 1 s; it is the time that a cloud provider may take to list a new machine");
+                "`lag` (how long the cloud provider may take to list a new machine) must be at least 1 s");
         require(
                 round.compareTo(lag.multipliedBy(2)) > 0,
-                "`round` (how long the cloud provider remembers a launch request) must be"
-                        + " more than twice `lag` (how long it may take to list a new machine)");
+                "`round` must be more than twice `lag`. `round` is how long the cloud provider remembers"
+                        + " a launch request. `lag` is how long the provider may take to list a new machine");
     }
 
     /// The same, with another lag.

@@ -12,7 +12,7 @@ import java.time.Instant;
 /// @param users 1 to 1000
 public record ExpectedUsers(String title, Instant from, Instant until, int users) {
     public ExpectedUsers {
-        require(from.isBefore(until), "\"" + title + "\" must end after it starts");
+        require(from.isBefore(until), "the calendar entry \"" + title + "\" must end after it starts");
         require(
                 users >= 1 && users <= SlotToken.SLOTS_MOST,
                 "the number of expected users must be between 1 and 1000, not " + users);

@@ -48,7 +48,7 @@ final class ScaleIn {
                         rules,
                         slots,
                         slot,
-                        "the pool had more machines than it needed (" + tooMany + " too many) for "
+                        "the pool had more machines than it needed (" + tooMany + " too many) for a period of "
                                 + DurationFormat.words(Duration.between(since, now))));
         return Optional.of(since);
     }

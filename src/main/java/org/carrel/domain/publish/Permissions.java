@@ -25,7 +25,8 @@ public record Permissions(Set<UserId> owners, boolean everybody, Set<UserId> use
         require(!owners.isEmpty(), "an app must have at least one owner");
         require(
                 Math.max(owners.size(), Math.max(users.size(), groups.size())) <= MOST,
-                "at most " + MOST + " owners, users and groups can be listed; use a group to include more people");
+                "at most " + MOST
+                        + " entries (owners, users and groups) can be listed; use a group to include more people");
         require(
                 groups.stream().allMatch(group -> !group.isBlank() && group.length() <= GROUP_MOST),
                 "a group name must have 1 to " + GROUP_MOST + " characters");

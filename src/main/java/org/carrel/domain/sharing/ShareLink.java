@@ -17,7 +17,7 @@ public record ShareLink(String digest, ShareRole role, Instant until, int places
     private static final int ID_LENGTH = 12;
 
     public ShareLink {
-        require(digest.matches("[0-9a-f]{64}"), "a digest must have 64 hex digits");
+        require(digest.matches("[0-9a-f]{64}"), "the digest of a share link must have 64 hex digits");
         require(
                 places >= 1 && places <= PLACES_MOST,
                 "a share link must allow 1 to " + PLACES_MOST + " people, not " + places);

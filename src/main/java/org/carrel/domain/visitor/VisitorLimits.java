@@ -10,6 +10,7 @@ public record VisitorLimits(int most, int perAddress) {
     public VisitorLimits {
         require(
                 most >= 0 && perAddress >= 1,
-                "the visitor limit cannot be negative, and the limit per address must be at least 1");
+                "the total visitor limit must be at least 0, and the"
+                        + " visitor limit per address must be at least 1");
     }
 }

@@ -150,7 +150,7 @@ public final class ChunkTracker {
             int hash = 0;
             for (int i = 0; i < nameLength; i++) hash = hash * 31 + name[i];
             if (KnownField.of(name, 0, nameLength, hash).isForbiddenTrailer())
-                throw bad("the HTTP trailers contain a field that is only allowed as a header");
+                throw bad("the HTTP trailers contain a field that is allowed only in the headers");
             return At.TRAILER_VALUE;
         }
         byte folded = Chars.NAME[b & 0xff];

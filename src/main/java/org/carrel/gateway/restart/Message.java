@@ -79,7 +79,7 @@ public sealed interface Message {
     /// @param busy connections that stay with the predecessor until they end
     record Yours(int busy) implements Message {
         public Yours {
-            require(busy >= 0, "the number of busy connections in a hot restart message must not be negative");
+            require(busy >= 0, "invalid hot restart message: the number of busy connections must not be negative");
         }
     }
 
@@ -96,7 +96,7 @@ public sealed interface Message {
     record Use(Holder holder, int connections) {
         public Use {
             requireNonNull(holder);
-            require(connections > 0, "the number of a user's connections to a session must be at least 1");
+            require(connections > 0, "a user's connection count for a session must be at least 1");
         }
     }
 

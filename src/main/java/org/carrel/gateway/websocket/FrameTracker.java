@@ -83,7 +83,7 @@ public final class FrameTracker {
             boolean inHeader = part == At.LONG_LENGTH || part == At.MASK;
             require(
                     headerLeft >= (inHeader ? 1 : 0) && headerLeft <= left,
-                    "invalid WebSocket parser state: the number of remaining"
+                    "invalid WebSocket parser state: the count of remaining"
                             + " header bytes does not match the position in the frame");
             require(length >= 0, "the WebSocket payload length must not be negative");
             require(

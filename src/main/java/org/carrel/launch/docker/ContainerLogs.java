@@ -55,7 +55,10 @@ final class ContainerLogs {
             } catch (DockerApi.Refused goneOrSilent) {
                 return known;
             } catch (IOException e) {
-                log.warn("could not update the session log from the container session={} cause={}", id, e.toString());
+                log.warn(
+                        "could not copy the container's output to the session log session={} cause={}",
+                        id,
+                        e.toString());
                 return known;
             }
         });

@@ -46,7 +46,7 @@ public final class DockerLauncher implements Launcher {
     private static final Duration LIST_AGE = Duration.ofMillis(200);
 
     private static final String ROOTLESS = "this node cannot run containers because its container engine is"
-            + " rootless, which prevents sessions from running as separate users; set"
+            + " rootless. A rootless engine cannot run sessions as separate users; set"
             + " node.docker.socket to the socket of an engine that runs as root";
     /// From here on what is mounted below a read-only mount is read-only too.
     /// Source: Engine API, "Version history", v1.44
@@ -231,8 +231,8 @@ public final class DockerLauncher implements Launcher {
                 Version.parse(engine.get("/version").path("ApiVersion").asText("1"));
         if (version.compareTo(ALL_BELOW) >= 0) return;
         log.warn(
-                "Docker Engine is older than version 25, so file systems that are mounted"
-                        + " inside a read-only volume remain writable volume={} writable_mounts={}",
+                "file systems that are mounted inside a read-only volume remain writable,"
+                        + " because Docker Engine is older than version 25 volume={} writable_mounts={}",
                 mount.source(),
                 below);
     }
@@ -348,7 +348,8 @@ public final class DockerLauncher implements Launcher {
         } catch (IOException silent) {
             if (!isSilent)
                 log.warn(
-                        "container engine is not responding, assuming that its sessions are still running cause={}",
+                        "container engine is not responding; Carrel assumes that the"
+                                + " sessions in containers are still running cause={}",
                         silent.toString());
             isSilent = true;
             return new Life.Alive();

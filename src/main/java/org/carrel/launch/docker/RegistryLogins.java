@@ -135,7 +135,8 @@ record RegistryLogins(Path file, String programs) {
                 .map(directory -> Path.of(directory, name))
                 .filter(Files::isExecutable)
                 .findFirst()
-                .orElseThrow(() -> new IOException(name + ", the credential helper, is not installed on this node"));
+                .orElseThrow(() ->
+                        new IOException(name + " (the registry credential helper) is not installed on this node"));
         Process process = new ProcessBuilder(program.toString(), "get")
                 .redirectError(ProcessBuilder.Redirect.DISCARD) // what went wrong is said where the answer would be
                 .start();

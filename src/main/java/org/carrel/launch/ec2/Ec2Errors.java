@@ -72,8 +72,9 @@ final class Ec2Errors {
             return "no credentials for EC2 were found; attach an IAM role to this machine,"
                     + " or start Carrel with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
         return gap.group(1).contains("the 'sso' service module")
-                ? "the AWS profile uses single sign-on (sso), which Carrel does not support; set AWS_PROFILE"
-                        + " to a profile with `role_arn` or access keys, or attach an IAM role to this machine"
+                ? "the AWS profile uses single sign-on (sso), which Carrel does not"
+                        + " support; set AWS_PROFILE to a profile that has `role_arn` or"
+                        + " access keys. Alternatively, attach an IAM role to this machine"
                 : "could not load credentials from the AWS configuration: " + gap.group(1);
     }
 

@@ -107,8 +107,8 @@ final class Cgroups {
                     : Optional.of(OUT_OF_REACH);
         Optional<SystemdScopes> scopes = SystemdScopes.find(root, base, machine);
         if (scopes.isPresent()) return withoutMemory(scopes.get().group());
-        return Optional.of("systemd enforces limits only for root and for users with"
-                + " lingering enabled; run `loginctl enable-linger "
+        return Optional.of("systemd enforces resource limits only for root and for users"
+                + " who have lingering enabled; run `loginctl enable-linger "
                 + machine.lingering().getFileName() + "` as root, then restart Carrel");
     }
 

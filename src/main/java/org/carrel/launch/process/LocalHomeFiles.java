@@ -98,9 +98,9 @@ final class LocalHomeFiles implements HomeFiles {
         int present = (int) Files.getAttribute(home, "unix:uid");
         if (present == owner.uid()) return;
         if (Uids.isOurs(present) && !Uids.isOurs(owner.uid()))
-            throw new IOException(home + " is owned by uid " + present + ". Carrel assigned that uid to " + user
-                    + " before that user had a system account. To transfer the files"
-                    + " to the system account, run: carrel accounts --adopt");
+            throw new IOException(home + " is owned by uid " + present + ", which Carrel assigned to " + user
+                    + " earlier. The user now has a system account. To transfer the"
+                    + " files to the system account, run: carrel accounts --adopt");
         if (Uids.isOurs(owner.uid())
                 && SystemAccounts.of(present).filter(Account::isPersons).isPresent())
             throw new IOException(home + " is owned by a system account (uid " + present

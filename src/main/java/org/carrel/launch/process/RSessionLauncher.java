@@ -252,9 +252,9 @@ public final class RSessionLauncher implements Launcher {
                 && isRoots(path)
                 && !directories.rservers().contains(path);
         return unknown
-                ? Optional.of("the socket in the app's rserver setting was added after Carrel"
-                        + " started. Carrel can gain access to such a socket only at startup,"
-                        + " while it runs as root. Run carrel upgrade, or restart Carrel")
+                ? Optional.of("Carrel cannot access the socket in the app's `rserver` setting, because the socket"
+                        + " was added after Carrel started. Carrel gains access to these sockets only at"
+                        + " startup, while running as root. Run `carrel upgrade`, or restart Carrel")
                 : Optional.empty();
     }
 
@@ -287,7 +287,7 @@ public final class RSessionLauncher implements Launcher {
 
     @Override
     public String isolation() {
-        return "each user's sessions in RStudio Server run under that user's own system account";
+        return "in RStudio Server, each user's sessions run under that user's own system account";
     }
 
     @Override

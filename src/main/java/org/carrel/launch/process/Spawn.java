@@ -82,15 +82,15 @@ record Spawn(
     /// without one.
     Identity run(String boot) throws IOException, LaunchException, InterruptedException {
         if (job.ownNetwork() && !apart)
-            throw new LaunchException("a private network for the session requires Carrel to be"
-                    + " started as root; make the app listen on `{socket}` instead");
+            throw new LaunchException("the session needs a private network, which is available only if Carrel"
+                    + " is started as root; make the app listen on `{socket}` instead");
         Attempt attempt = attempt(way.through(), boot);
         if (!way.through().isEmpty() && !attempt.said().contains(Shim.BEGAN)) {
             String why = attempt.said().isEmpty()
                     ? "no response within " + way.patience().toSeconds() + " s"
                     : plain(attempt.said());
             log.warn(
-                    "could not apply resource limits, starting the session without them session={} because={}",
+                    "could not apply resource limits; starting the session without limits session={} because={}",
                     job.id(),
                     why);
             attempt = attempt(List.of(), boot);

@@ -56,7 +56,8 @@ final class StartErrors {
         } catch (TimeoutException e) {
             throw new IOException("the process did not start within " + patience.toSeconds() + " s", e);
         } catch (ExecutionException e) {
-            throw new IOException("could not read the error output of the starting process", e.getCause());
+            throw new IOException(
+                    "could not read the error output of the process that was being started", e.getCause());
         }
     }
 }

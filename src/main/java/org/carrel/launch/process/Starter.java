@@ -240,8 +240,8 @@ final class Starter implements AutoCloseable {
             }
             case Ask.HungFiles() -> new Told.HungFiles(hands.userFiles().hungFiles());
             case Ask.Engine() ->
-                throw new IllegalStateException("internal error: a container engine request reached the"
-                        + " privileged starter's general request handler");
+                throw new IllegalStateException("internal error: the privileged starter passed a"
+                        + " container engine request to the wrong handler");
         };
     }
 
@@ -297,8 +297,8 @@ final class Starter implements AutoCloseable {
             boolean sticky = (mode & 01000) != 0;
             Require.require(
                     owner == 0 && ((mode & 022) == 0 || sticky),
-                    path + " must be owned by root and writable only by root, because the"
-                            + " privileged starter keeps files below this directory");
+                    path + " must be owned by root and writable only by root, because"
+                            + " the privileged starter keeps files in this directory");
             path = path.getParent();
         }
     }

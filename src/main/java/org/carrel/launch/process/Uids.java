@@ -71,8 +71,8 @@ final class Uids {
             uids = read(copy.get());
         } catch (IOException | IllegalArgumentException damaged) {
             log.warn(
-                    "could not read the local copy of the uid assignments, so users' uids"
-                            + " are unknown until the file is readable file={} because={}",
+                    "could not read the local copy of the uid assignments; users' uids"
+                            + " are unknown until this file can be read file={} because={}",
                     file,
                     damaged.toString());
         }

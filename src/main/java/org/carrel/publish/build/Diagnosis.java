@@ -121,7 +121,7 @@ final class Diagnosis {
                 if (debian.isPresent()) return Optional.of("the server is missing " + name + install(debian.get()));
                 if (name.contains(".") || name.startsWith("-l"))
                     return Optional.of("the server is missing " + shown(name)
-                            + "; an administrator can find the system package to install with: apt-file search "
+                            + "; to find the system package that provides it, an administrator can run: apt-file search "
                             + shown(name.replaceFirst("^-l(.*)", "lib$1.so")));
             }
         return Optional.empty();

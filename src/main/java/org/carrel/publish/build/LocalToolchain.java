@@ -106,7 +106,8 @@ public final class LocalToolchain implements Toolchain {
         return "Using " + chosen.tool() + " " + chosen.version()
                 + (isNear
                         ? "."
-                        : ". The app was developed with " + madeWith + ", and this is the closest installed version.");
+                        : ". The app was developed with " + madeWith
+                                + "; the server uses the closest version that is installed.");
     }
 
     /// Where there is none, what `command` names is there afterwards.
@@ -159,7 +160,7 @@ public final class LocalToolchain implements Toolchain {
         throw new PublishRefusal(
                 400,
                 tool.tool() + " on this node is missing " + String.join(", ", lacking)
-                        + ", which the app was built with; run: apt-get install "
+                        + ", which the app's build used; run: apt-get install "
                         + lacking.stream()
                                 .map(isR ? RLibrary::debian : PythonLibrary::debian)
                                 .collect(Collectors.joining(" ")));

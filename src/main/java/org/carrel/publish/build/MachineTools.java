@@ -69,7 +69,8 @@ final class MachineTools {
                 all.add(found);
             } catch (IOException broken) {
                 log.warn(
-                        "could not use a program for published apps program={} cause=\"{}\"",
+                        "a program on this node cannot be used to build or"
+                                + " run published apps program={} cause=\"{}\"",
                         program,
                         broken.getMessage());
             }

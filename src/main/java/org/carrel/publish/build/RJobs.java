@@ -68,7 +68,7 @@ record RJobs(RLibrary library, Workshop workshop) implements RSupply {
             if (!made.map(top -> String.valueOf(top.getFileName())).toList().equals(List.of(it.name())))
                 throw new PublishRefusal(
                         400,
-                        "installing " + it + " added files to the R library outside the package's own"
+                        "the package " + it + " installed files in the R library outside its own"
                                 + " directory; report this to the package's author");
         }
         workshop.files().cache(key, archive);

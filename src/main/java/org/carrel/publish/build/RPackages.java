@@ -241,7 +241,7 @@ final class RPackages {
         return new PublishRefusal(
                 400,
                 "the R package " + wanted + " was installed from a source that the server cannot download from (" + kind
-                        + "); on your computer, reinstall the package from a"
-                        + " repository or a public GitHub commit, and publish again");
+                        + "). On your computer, reinstall the package from a"
+                        + " repository or a public GitHub commit. Then publish again");
     }
 }

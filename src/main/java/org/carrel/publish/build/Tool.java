@@ -60,7 +60,7 @@ enum Tool {
                     + (debian.isEmpty() ? "install it in " + place : "run: apt-get install " + debian);
         return "the app requires " + title + " " + wanted + ", but this server only has "
                 + there.stream().map(Dotted::text).distinct().collect(Collectors.joining(", "))
-                + "; change the app to use one of those versions, or ask an"
+                + ". Change the app to use an installed version, or ask an"
                 + " administrator to install the required version in " + place;
     }
 

@@ -26,7 +26,7 @@ record VersionWish(String madeWith, String requires) {
             throw new PublishRefusal(
                     400,
                     "\"requires\" in manifest.json is not a valid version"
-                            + " constraint; use a form such as >=4.2 or ~=4.2.0");
+                            + " constraint. Examples of valid constraints: >=4.2 or ~=4.2.0");
         Matcher version = MADE_WITH.matcher(madeWith);
         return new VersionWish(version.lookingAt() ? version.group() : "", clauses);
     }
