@@ -76,9 +76,9 @@ class LimitsInBrowserTest {
         Page ben = signedIn(browser, carrel, "ben");
         ben.navigate(carrel.portal() + "/app/desk");
         Locator place = ben.locator("h1");
-        assertThat(place).hasText("You are next", new HasTextOptions().setTimeout(SLOW));
+        assertThat(place).hasText("You are next in line", new HasTextOptions().setTimeout(SLOW));
         ben.reload();
-        assertThat(place).hasText("You are next", new HasTextOptions().setTimeout(SLOW));
+        assertThat(place).hasText("You are next in line", new HasTextOptions().setTimeout(SLOW));
         // whoever looks at something else meanwhile keeps the place
         ben.context().newPage().navigate("about:blank");
         String running = carrel.get("admin", "/api/v1/sessions?state=ready")
@@ -101,7 +101,7 @@ class LimitsInBrowserTest {
         Assertions.assertThat(Chromium.barriers(ben.mainFrame())).isEmpty();
         large.check();
         button(ben, "Start").click();
-        assertThat(ben.locator("h1")).hasText("You are next", new HasTextOptions().setTimeout(SLOW));
+        assertThat(ben.locator("h1")).hasText("You are next in line", new HasTextOptions().setTimeout(SLOW));
         String taken =
                 carrel.get("ada", "/api/v1/sessions?app=lab").at("/items/0/id").asText();
         carrel.send("ada", "DELETE", "/api/v1/sessions/" + taken, "");

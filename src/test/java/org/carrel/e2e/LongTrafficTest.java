@@ -34,7 +34,7 @@ class LongTrafficTest {
                 Thread echo = Thread.ofPlatform().start(() -> echoed.set(raw.echo(over)));
 
                 ProcessHandle before = ProcessHandle.of(carrel.pid()).orElseThrow();
-                assertThat(carrel.upgrade()).contains(" finishes ");
+                assertThat(carrel.upgrade()).contains(" is finishing ");
                 assertThat(before.isAlive())
                         .as("it still has what is under way")
                         .isTrue();
