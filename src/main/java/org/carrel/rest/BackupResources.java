@@ -32,7 +32,7 @@ final class BackupResources {
                 Route.post(
                                 ApiWords.BACKUPS,
                                 "beginBackup",
-                                "Start a backup of the whole cluster (only through the node's local socket)")
+                                "Start a backup of the whole cluster. This request must be sent to a node's local socket")
                         .to(Access.ADMIN)
                         .answers(
                                 201,
@@ -43,8 +43,8 @@ final class BackupResources {
                 Route.get(
                                 ApiWords.BACKUPS + "/{id}/{piece}",
                                 "getBackupPiece",
-                                "Download the next piece of a backup, or retry the"
-                                        + " previous piece (only through the node's local socket)")
+                                "Download the next piece of a backup, or retry the previous"
+                                        + " piece. This request must be sent to a node's local socket")
                         .to(Access.ADMIN)
                         .answers(
                                 200,

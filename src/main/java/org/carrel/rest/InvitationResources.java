@@ -38,7 +38,8 @@ final class InvitationResources {
         return List.of(Route.post(
                         ApiWords.INVITATIONS,
                         "invite",
-                        "Create a token that lets one node join the cluster (only through the node's local socket)")
+                        "Create a token that lets a new node join the cluster. This"
+                                + " request must be sent to an existing node's local socket")
                 .to(Access.ADMIN)
                 .takes(InvitationRequest.class)
                 .answers(201, new Shape.Record(InvitationAnswer.class), "the token, which is shown only once")

@@ -95,7 +95,10 @@ final class NodeResources {
                                 "Remove a permanently offline node from the cluster's node list")
                         .to(Access.ADMIN)
                         .takes(ForgetRequest.class)
-                        .answers(202, one, "the removed node; the other nodes will update their node lists shortly")
+                        .answers(
+                                202,
+                                one,
+                                "the node was removed, and the other nodes will update their node lists shortly")
                         .fails(404, "the node does not exist")
                         .fails(
                                 409,

@@ -69,11 +69,11 @@ public final class Trust implements AutoCloseable {
                     : Credentials.make(directory, key, identity.id(), this.roles, now);
         else {
             this.credentials = kept.filter(it -> !it.isOver(now))
-                    .orElseThrow(() -> new IOException(
-                            "this node joined with a token, but its certificate is no longer valid: either"
-                                    + " renewal failed for 90 days, or the certificate was copied from another"
-                                    + " machine. To join again, move the key directory away, run carrel invite on a"
-                                    + " node that has the cluster key, then run carrel join on this node"));
+                    .orElseThrow(() ->
+                            new IOException("this node's certificate is no longer valid. Either renewal failed for 90"
+                                    + " days, or the certificate was copied from another machine. To join again,"
+                                    + " rename this node's key directory. Then get a token with `carrel invite` on"
+                                    + " a node that has the cluster key, and run `carrel join` here"));
             if (!credentials.invitedFor().containsAll(this.roles))
                 throw new IOException("this node was invited as " + words(credentials.invitedFor())
                         + " and cannot run as " + words(this.roles) + ". Start the node with `carrel up --roles "
