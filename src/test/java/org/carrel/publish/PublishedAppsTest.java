@@ -195,7 +195,7 @@ class PublishedAppsTest {
         lab.restart(1);
 
         Task task = end(2, begun);
-        assertThat(task.deployment().outcome().error()).contains("on n1 during the build");
+        assertThat(task.deployment().outcome().error()).contains("on server n1 during the build");
         assertThat(lab.n(1).code(key("ada"))).isEqualTo("one");
         assertThat(lab.n(1)
                         .catalog

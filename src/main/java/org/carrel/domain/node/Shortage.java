@@ -23,10 +23,10 @@ final class Shortage {
                     "the session needs " + memory(demand.memoryBytes()) + " of memory (" + memory(free.memoryBytes())
                             + " of " + memory(capacity.total().memoryBytes()) + " free)");
         if (demand.cpuMillis() > free.cpuMillis())
-            missing.add("the session needs " + cores(demand.cpuMillis()) + " (the node has " + cores(free.cpuMillis())
-                    + " of " + cores(capacity.total().cpuMillis()) + " free)");
+            missing.add("the session needs " + cores(demand.cpuMillis()) + " (" + cores(free.cpuMillis()) + " of "
+                    + cores(capacity.total().cpuMillis()) + " free)");
         if (demand.gpus() > free.gpus())
-            missing.add("the session needs " + gpus(demand.gpus()) + " (the node has " + free.gpus() + " of "
+            missing.add("the session needs " + gpus(demand.gpus()) + " (" + free.gpus() + " of "
                     + capacity.total().gpus() + " free)");
         return Optional.of(rules.node() + " is full: " + String.join("; ", missing)
                 + ". Stop a session that is no longer needed, or try again later");
