@@ -37,7 +37,7 @@ final class ServiceCopy {
     private final SessionKey key;
     private final AppId id;
     private final Node node;
-    private volatile Optional<Session> live = Optional.empty();
+    private volatile Optional<Session> live;
     private volatile Optional<Installation> installation = Optional.empty();
     /// it failed, and is to be run again
     private boolean installAgain;
@@ -46,7 +46,9 @@ final class ServiceCopy {
     private long readySince;
     private long notBefore = System.nanoTime();
 
-    ServiceCopy(SessionKey key, Node node) {
+    /// @param session the replica's newest session, because other threads can ask for the status before the first step
+    ServiceCopy(SessionKey key, Optional<Session> session, Node node) {
+        this.live = session.filter(it -> it.state().isLive());
         this.key = key;
         this.id = key.app();
         this.node = node;

@@ -109,9 +109,11 @@ final class ServiceKeeper implements AutoCloseable {
                 agent.stop(session.id(), new End.Stopped("an administrator who removed this service replica"));
         forgetUnwanted();
         Map<SessionKey, Session> newest = newest(view);
-        for (SessionKey key : wanted)
-            copies.computeIfAbsent(key, it -> new ServiceCopy(it, new OnThisNode()))
-                    .step(Optional.ofNullable(newest.get(key)), appCatalog.find(key.app()));
+        for (SessionKey key : wanted) {
+            Optional<Session> session = Optional.ofNullable(newest.get(key));
+            copies.computeIfAbsent(key, it -> new ServiceCopy(it, session, new OnThisNode()))
+                    .step(session, appCatalog.find(key.app()));
+        }
     }
 
     private Set<SessionKey> wanted() {
