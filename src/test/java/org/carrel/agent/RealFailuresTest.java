@@ -64,8 +64,9 @@ class RealFailuresTest {
         bench.app("desk", WithoutPrograms.shiny(), Optional.of(shinyApp("stop()")), PATIENT);
         try (Agent agent = bench.open()) {
             assertThat(bench.begin(agent, "ada", "desk"))
-                    .isEqualTo(new Begun.Impossible(
-                            "R is not installed; run apt-get install r-base-core r-cran-shiny, or install your system's R packages"));
+                    .isEqualTo(
+                            new Begun.Impossible(
+                                    "R is not installed; run apt-get install r-base-core r-cran-shiny, or install your system's R packages"));
             assertThat(bench.run).isEmptyDirectory();
         }
     }

@@ -145,7 +145,8 @@ class WebDoorTest {
     void a_proxy_with_tls_must_show_a_certificate_that_this_machine_trusts() throws Exception {
         PemFiles files = PemFiles.make(temp, "proxy");
         String before = System.getProperty("javax.net.ssl.trustStore");
-        System.setProperty("javax.net.ssl.trustStore", files.trustStore("only-in-tests").toString());
+        System.setProperty(
+                "javax.net.ssl.trustStore", files.trustStore("only-in-tests").toString());
         System.setProperty("javax.net.ssl.trustStorePassword", "only-in-tests");
         String tls = "ssl_certificate %s; ssl_certificate_key %s;".formatted(files.certificate(), files.key());
         PemFiles unknown = PemFiles.make(Files.createDirectory(temp.resolve("u")), "unknown");

@@ -3,15 +3,15 @@ package org.carrel.support;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.KeyStore;
 import java.security.SecureRandom;
+import java.security.cert.CertificateFactory;
 import java.security.spec.AlgorithmParameterSpec;
 import java.security.spec.ECGenParameterSpec;
 import java.security.spec.NamedParameterSpec;
@@ -100,7 +100,8 @@ public record PemFiles(Path certificate, Path key) {
         store.load(null, null);
         try (InputStream in = Files.newInputStream(certificate);
                 OutputStream out = Files.newOutputStream(file)) {
-            store.setCertificateEntry("trusted", CertificateFactory.getInstance("X.509").generateCertificate(in));
+            store.setCertificateEntry(
+                    "trusted", CertificateFactory.getInstance("X.509").generateCertificate(in));
             store.store(out, password.toCharArray());
         }
         return file;
