@@ -111,11 +111,8 @@ public final class SignedIdentities implements Identities, ClientLogins, SignedT
 
     private Identity identityOf(String token, Origin origin) {
         return byToken(token)
-                .<Identity>map(login -> login.principal().onlyPublishes() && !origin.equals(Origin.PORTAL)
-                        ? new Identity.Refused(
-                                403,
-                                "this token can only be used for publishing; access to"
-                                        + " sessions requires a token with the \"use\" scope")
+                .<Identity>map(login -> !login.principal().may(Scope.USE) && !origin.equals(Origin.PORTAL)
+                        ? Identity.Refused.WITHOUT_USE
                         : new Identity.Known(login.principal(), Proof.TOKEN, login.standing()))
                 .orElseGet(() -> new Identity.Refused(401, "the token is unknown, revoked or expired"));
     }

@@ -7,6 +7,7 @@ import org.carrel.domain.route.Destination;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.Scope;
 import org.carrel.door.WebDoor;
 import org.carrel.gateway.GatewayMetrics.Refusal;
 import org.carrel.gateway.http1.BadMessageException;
@@ -155,6 +156,9 @@ final class RequestRouter {
             throws BadMessageException {
         if (!service.ownOrigin()) refuseServiceWorker(request);
         Identity identity = client.identifySoundly(request, service.origin());
+        // A service below the portal's host is identified as the portal is, where tokens of any scope are valid.
+        if (identity instanceof Known(var who, var _, var _) && !who.may(Scope.USE))
+            identity = Identity.Refused.WITHOUT_USE;
         CopyAttempts attempts = new CopyAttempts(loop, copies, service, identity);
         Known known = identity instanceof Known somebody ? somebody : Known.ANYBODY;
         return attempts.next()

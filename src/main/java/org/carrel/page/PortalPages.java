@@ -21,6 +21,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.RegisteredUser;
+import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.http.Answer;
 import org.carrel.http.Handler;
@@ -164,9 +165,8 @@ public final class PortalPages implements Pages {
         for (Face face : faces) if (face.knows().test(path)) return face.words().answer(request);
         if (path.equals("/metrics") || path.startsWith("/health/")) return ops.answer(request);
         if (path.startsWith("/api/")) return renewing(request, ExpectedRefusals.toScript(head, api.answer(request)));
-        if (request.principal().filter(Principal::onlyPublishes).isPresent() && needsUser(path))
-            return Problems.of(
-                    head, 403, "this token can only be used for publishing; portal pages require the scope \"use\"");
+        if (request.principal().filter(who -> !who.may(Scope.USE)).isPresent() && needsUser(path))
+            return Problems.of(head, 403, "portal pages require a token with the scope \"use\"");
         if (MultiplexedEvents.areMeant(head)) return joined.answer(request);
         return switch (head.method()) {
             case "GET", "HEAD" -> FrameSignInPages.keepingOpener(head, show(request, path));

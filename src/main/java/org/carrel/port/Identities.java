@@ -44,6 +44,10 @@ public interface Identities {
         record Nobody() implements Identity {}
 
         /// a proof that doesn't hold: expired, forged, two cookies of one name
-        record Refused(int status, String why) implements Identity {}
+        record Refused(int status, String why) implements Identity {
+            /// A valid token that was sent to a session or a service but does not have the scope `use`.
+            public static final Refused WITHOUT_USE =
+                    new Refused(403, "access to sessions requires a token with the scope \"use\"");
+        }
     }
 }

@@ -57,6 +57,18 @@ class ServiceTrafficTest {
     }
 
     @Test
+    void a_token_without_the_use_scope_does_not_identify_its_owner_to_a_service() throws IOException {
+        for (boolean anonymous : new boolean[] {false, true})
+            try (Backend one = saying("one");
+                    Stage stage = new Stage().withCopy(ONE, one.endpoint(), anonymous);
+                    RawClient client = stage.client()) {
+                client.exchange(get(stage.portal(), "/service/site/", "Authorization: Bearer prometheus\r\n"));
+                assertThat(one.seen()).hasSize(anonymous ? 1 : 0);
+                if (anonymous) assertThat(one.last().header("X-Carrel-User")).isEmpty();
+            }
+    }
+
+    @Test
     void where_nobody_listens_another_copy_answers_with_the_whole_request() throws IOException {
         try (Backend two = Backend.echo();
                 Stage stage = new Stage().withCopy(ONE, nobody(), false).withCopy(TWO, two.endpoint(), false);

@@ -21,11 +21,6 @@ public record Principal(Owner user, Set<String> groups, Set<Scope> scopes) {
         return scopes.contains(scope);
     }
 
-    /// Such a proof lies about in pipelines and editors, so it opens no session and no page of its user.
-    public boolean onlyPublishes() {
-        return may(Scope.PUBLISH) && scopes.size() == 1;
-    }
-
     public boolean isAdmin() {
         return may(Scope.ADMIN);
     }

@@ -322,7 +322,8 @@ public final class Stage implements AutoCloseable {
 
     private Identities.Identity known(String user, Request.Proof proof) {
         if (signedOut.contains(user)) return new Identities.Identity.Refused(401, "signed out");
-        Principal principal = new Principal(new UserId(user), Set.of("stats", "staff"), Set.of(Scope.USE));
+        Scope scope = user.equals("prometheus") ? Scope.METRICS : Scope.USE;
+        Principal principal = new Principal(new UserId(user), Set.of("stats", "staff"), Set.of(scope));
         return new Identities.Identity.Known(
                 principal, proof, Standing.of(proof + user, user, () -> !signedOut.contains(user)));
     }
