@@ -46,7 +46,7 @@ final class AppResources {
                         .answers(
                                 200,
                                 new Shape.ListOf(AppInfo.class),
-                                "the apps, in the same order as in the app catalog")
+                                "the response lists the apps, in the same order as in the app catalog")
                         .by(this::list),
                 Route.get(ApiWords.APPS + "/{id}", "getApp", "Get an app")
                         .answers(200, new Shape.Record(AppInfo.class), "the app")
@@ -55,20 +55,23 @@ final class AppResources {
                 Route.get(
                                 ApiWords.APPS + "/{id}/choices",
                                 "getChoices",
-                                "List an app's startup options and the estimated wait for a session with each option")
+                                "List an app's startup options. Each option includes the estimated wait for a session")
                         .parameter(
                                 "chosen",
                                 Type.TEXT,
-                                "the startup options that are already selected, as"
-                                        + " NAME=VALUE pairs. Example: size=large,r=4.5")
+                                "specify the startup options that are already selected,"
+                                        + " as NAME=VALUE pairs. Example: size=large,r=4.5")
                         .answers(
                                 200,
                                 new Shape.ListOf(ChoiceInfo.class),
-                                "the app's startup options, in the order of the settings file")
+                                "the response lists the app's startup options, in the same order as in the settings file")
                         .fails(404, "the app does not exist, or you do not have access to it")
                         .by(this::choices),
                 Route.get(ApiWords.APPS + "/{id}/logo", "getLogo", "Get an app's logo")
-                        .answers(200, new Shape.Picture(), "the logo as an SVG, PNG, JPEG or WebP image")
+                        .answers(
+                                200,
+                                new Shape.Picture(),
+                                "the response is the logo, as an SVG, PNG, JPEG or WebP image")
                         .fails(404, "the app does not exist, you do not have access to it, or it has no logo")
                         .by(this::logo));
     }

@@ -42,19 +42,23 @@ final class AuditResources {
                 .parameter(
                         "user",
                         Type.TEXT,
-                        "return only actions that involve this user: actions by the"
-                                + " user, and actions that affected the user or their sessions")
+                        "return only actions that this user performed, or that affected this user or their sessions")
                 .parameter(
                         "what",
                         Type.TEXT,
                         "return only the event types in this comma-separated list; valid types: "
                                 + String.join(", ", WHATS))
                 .parameter("day", Type.TEXT, "return only entries recorded on this date. Example: 2026-12-01")
-                .parameter("before", Type.TEXT, "to get the next page, pass the 'older' value of the previous response")
+                .parameter(
+                        "before",
+                        Type.TEXT,
+                        "to get the next page of entries, pass the value of"
+                                + " the field 'older' from the previous response")
                 .parameter(
                         "most",
                         Type.WHOLE_NUMBER,
-                        "maximum number of entries, from 1 to " + AuditQuery.MOST + "; default: " + USUAL)
+                        "set the maximum number of entries to return, from 1 to " + AuditQuery.MOST + "; default: "
+                                + USUAL)
                 .answers(200, new Shape.Record(AuditInfo.class), "the audit log entries")
                 .by(this::list));
     }

@@ -49,7 +49,7 @@ final class BackupResources {
                         .answers(
                                 200,
                                 new Shape.Record(BackupPiece.class),
-                                "the requested piece of the backup; pieces are numbered from 0")
+                                "the response is the requested piece of the backup; pieces are numbered from 0")
                         .fails(409, "the backup failed or was canceled")
                         .by(this::piece));
     }

@@ -48,7 +48,7 @@ final class ConnectionResources {
                         .answers(
                                 200,
                                 new Shape.Record(ConnectionsInfo.class),
-                                "the connections, grouped by app, oldest first")
+                                "the response lists the connections, grouped by app and sorted from oldest to newest")
                         .by(this::list),
                 Route.delete(
                                 ApiWords.CONNECTIONS + "/{id}",
@@ -58,7 +58,7 @@ final class ConnectionResources {
                         .answers(
                                 200,
                                 new Shape.Record(ConnectionInfo.class),
-                                "the connection as it was before its process was stopped")
+                                "the R process was stopped; the response shows the last state of the connection")
                         .fails(404, "the connection does not exist")
                         .fails(503, "the node that serves the connection is not responding")
                         .by(this::end));

@@ -28,10 +28,9 @@ import org.carrel.rest.Route.Shape;
 /// Courses, for administrators and for whoever manages all their apps. For others they don't exist.
 final class CourseResources {
     private static final String ONE = ApiWords.COURSES + "/{id}";
-    private static final String NONE =
-            "the course does not exist, or you are not a manager of the apps that the course uses";
-    private static final String FIXED =
-            "the course is defined in the settings file, or this node does not have the gateway role";
+    private static final String NONE = "the course does not exist, or you do not manage the course's apps";
+    private static final String FIXED = "the course cannot be changed: either it is defined in"
+            + " the settings file, or this node is not a gateway";
 
     private final Courses courses;
     private final History history;
@@ -51,7 +50,10 @@ final class CourseResources {
                                 ApiWords.COURSES,
                                 "listCourses",
                                 "List your courses, and show whether the cluster has enough capacity for each course")
-                        .answers(200, new Shape.ListOf(CourseInfo.class), "the courses, sorted by their next meeting")
+                        .answers(
+                                200,
+                                new Shape.ListOf(CourseInfo.class),
+                                "the response lists the courses, sorted by their next meeting")
                         .by(call -> ApiCall.json(
                                 200, new Items<>(mapper.infos(managed(call).toList())))),
                 Route.get(
@@ -61,7 +63,8 @@ final class CourseResources {
                         .answers(
                                 200,
                                 new Shape.Record(CourseOptions.class),
-                                "the apps and groups; empty if you do not manage any app")
+                                "the response lists the apps and groups that you can use."
+                                        + " The lists are empty if you do not manage any app")
                         .by(call -> ApiCall.json(200, mapper.options(call.asker()))),
                 Route.post(ApiWords.COURSES, "planCourse", "Schedule a course")
                         .takes(CourseRequest.class)
@@ -86,15 +89,15 @@ final class CourseResources {
                                 ONE + "/attendance",
                                 "attendance",
                                 "Show who attended a course meeting and which sessions"
-                                        + " failed; the meeting must be within the last month")
+                                        + " failed. Only meetings from the last month are available")
                         .parameter(
                                 "week",
                                 Type.WHOLE_NUMBER,
-                                "the number of the course meeting, starting at 1; default: 1")
+                                "select a course meeting by its number. The default is 1, the first meeting")
                         .answers(
                                 200,
                                 new Shape.Record(AttendanceInfo.class),
-                                "the participants of the meeting and their sessions")
+                                "the response lists the participants of the meeting and their sessions")
                         .fails(404, NONE)
                         .by(this::attendance));
     }

@@ -49,7 +49,7 @@ final class EventResources {
                                 SessionResources.ONE + "/events",
                                 "followSession",
                                 "Stream the events of a session until the session ends")
-                        .answers(200, new Shape.Stream(), "a stream of 'session' and 'progress' events")
+                        .answers(200, new Shape.Stream(), "the response is a stream of 'session' and 'progress' events")
                         .fails(404, "the session does not exist or belongs to another user")
                         .fails(429, "too many event streams are open")
                         .by(this::ofOne),
@@ -57,8 +57,8 @@ final class EventResources {
                         .answers(
                                 200,
                                 new Shape.Stream(),
-                                "a stream of 'session', 'gone', 'node' and"
-                                        + " 'notices' events, starting with the current state")
+                                "the response is a stream of 'session', 'gone', 'node' and"
+                                        + " 'notices' events. The first events describe the current state")
                         .parameter(
                                 "all",
                                 Route.Parameter.Type.YES_OR_NO,

@@ -50,12 +50,13 @@ final class HistoryResources {
                 .parameter(
                         "all",
                         Type.YES_OR_NO,
-                        "include the sessions of all users. Only administrators, and managers"
-                                + " of the app given in the `app` parameter, can use this option")
+                        "include the sessions of all users. Administrators can always use this option. App"
+                                + " managers can use it if the `app` parameter names an app that they manage")
                 .parameter(
                         "most",
                         Type.WHOLE_NUMBER,
-                        "maximum number of sessions, from 1 to " + HistoryQuery.MOST + "; default: " + USUAL)
+                        "set the maximum number of sessions to return, from 1 to " + HistoryQuery.MOST + "; default: "
+                                + USUAL)
                 .answers(200, new Shape.Record(HistoryInfo.class), "the sessions")
                 .by(this::list));
     }

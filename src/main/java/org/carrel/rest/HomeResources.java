@@ -66,26 +66,29 @@ final class HomeResources {
         return List.of(
                 Route.get(ApiWords.HOMES, "listHomes", "List users' home directories and the nodes that store them")
                         .to(Access.ADMIN)
-                        .answers(200, new Shape.ListOf(HomeInfo.class), "the home directories, sorted by user")
+                        .answers(
+                                200,
+                                new Shape.ListOf(HomeInfo.class),
+                                "the response lists the home directories, sorted by user")
                         .by(this::list),
                 Route.get(
                                 ONE,
                                 "getHome",
-                                "Get the location of your home directory; administrators can get the location for any user")
-                        .answers(200, one, "the location of the home directory")
+                                "Get the location of a home directory. Only administrators can specify another user")
+                        .answers(200, one, "the response contains the location of the home directory")
                         .fails(
                                 404,
                                 "the user does not exist, or you asked about another user and are not an administrator")
                         .by(this::one),
                 Route.post(ONE + "/restore", "restoreHome", "Restore a user's home directory from its newest replica")
-                        .answers(
-                                200,
-                                one,
-                                "the restored home directory, which is now on the node where the replica was stored")
+                        .answers(200, one, "the home directory was restored on the node that stored the replica")
                         .fails(
                                 404,
                                 "the user does not exist, or you asked about another user and are not an administrator")
-                        .fails(409, "the home directory has no replica, or its current node is still reachable")
+                        .fails(
+                                409,
+                                "the home directory was not restored: either it has no"
+                                        + " replica, or the node that stores it is still reachable")
                         .by(this::restore),
                 Route.post(ONE + "/move", "moveHome", "Move a user's home directory to another node")
                         .to(Access.ADMIN)

@@ -42,7 +42,10 @@ final class InvitationResources {
                                 + " request must be sent to an existing node's local socket")
                 .to(Access.ADMIN)
                 .takes(InvitationRequest.class)
-                .answers(201, new Shape.Record(InvitationAnswer.class), "the token, which is shown only once")
+                .answers(
+                        201,
+                        new Shape.Record(InvitationAnswer.class),
+                        "the token was created; the token is shown only in this response")
                 .fails(409, "this node cannot issue join tokens")
                 .fails(429, "the maximum number of valid join tokens has been reached")
                 .by(this::invite));

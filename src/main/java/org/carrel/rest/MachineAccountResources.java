@@ -21,11 +21,12 @@ record MachineAccountResources(Views views, Nodes nodes) {
 
     List<Route> routes() {
         return List.of(Route.get(
-                        ALL,
-                        "listMachineAccounts",
-                        "Show, for each node, which operating system account would run a user's sessions")
+                        ALL, "listMachineAccounts", "Show which Linux account would run a user's sessions on each node")
                 .to(Access.ADMIN)
-                .answers(200, new Shape.ListOf(MachineAccountInfo.class), "one account for each node")
+                .answers(
+                        200,
+                        new Shape.ListOf(MachineAccountInfo.class),
+                        "the response lists the user's Linux account on each node")
                 .fails(400, "the user name is invalid")
                 .by(this::list));
     }

@@ -43,7 +43,10 @@ final class MachineResources {
     List<Route> routes() {
         return List.of(
                 Route.get(ApiWords.MACHINES, "listMachines", "List the cloud machines that are assigned to you")
-                        .answers(200, new Shape.ListOf(MachineInfo.class), "your machines, at most one for each app")
+                        .answers(
+                                200,
+                                new Shape.ListOf(MachineInfo.class),
+                                "the response lists your machines; you can have at most one machine for each app")
                         .fails(503, "the node that manages the machine pool is not responding")
                         .by(this::list),
                 Route.get(
@@ -53,7 +56,8 @@ final class MachineResources {
                         .answers(
                                 200,
                                 new Shape.Stream(),
-                                "a stream of 'waiting' events, followed by an 'over' event when the wait ends")
+                                "the response is a stream of 'waiting' events,"
+                                        + " followed by an 'over' event when the wait ends")
                         .fails(404, "the app does not exist, or you do not have access to it")
                         .fails(429, "too many event streams are open")
                         .by(this::follow),

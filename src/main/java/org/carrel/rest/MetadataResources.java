@@ -44,14 +44,20 @@ final class MetadataResources {
         return List.of(
                 Route.get(ALL, "getMetadata", "Get a node's metadata directly from that node")
                         .to(Access.ADMIN)
-                        .answers(200, all, "all metadata entries of the node")
+                        .answers(200, all, "the response contains all metadata entries of the node")
                         .fails(404, "the node does not exist")
                         .fails(503, "the node is not responding")
                         .by(apiCall -> now(apiCall, Metadata.Change.NOTHING)),
-                Route.post(ALL, "changeMetadata", "Set and remove a node's metadata entries in one atomic change")
+                Route.post(
+                                ALL,
+                                "changeMetadata",
+                                "Set or remove metadata entries of a node. All changes are applied together")
                         .to(Access.ADMIN)
                         .takes(MetadataRequest.class)
-                        .answers(200, all, "all metadata entries of the node after the change")
+                        .answers(
+                                200,
+                                all,
+                                "the metadata was changed; the response contains all metadata entries of the node")
                         .fails(404, "the node does not exist")
                         .fails(409, "the change would exceed the maximum number of metadata entries")
                         .fails(503, "the node is not responding")

@@ -102,8 +102,8 @@ final class NodeResources {
                         .fails(404, "the node does not exist")
                         .fails(
                                 409,
-                                "the node is still reachable, or the request used 'revoke' but"
-                                        + " the node that received it cannot revoke other nodes")
+                                "the node was not removed because it is still reachable. With 'revoke', this"
+                                        + " status means that the node that handled the request cannot revoke nodes")
                         .by(this::forget),
                 Route.get(ApiWords.TIMELINE, "timeline", "List recent node events, newest first")
                         .answers(200, new Shape.ListOf(HappenedInfo.class), "at most " + NodeTimeline.MOST + " events")
@@ -116,7 +116,7 @@ final class NodeResources {
                         .answers(
                                 200,
                                 new Shape.ListOf(GuestInfo.class),
-                                "the users who are signed in directly to RStudio Server")
+                                "the response lists the users who are signed in directly to RStudio Server")
                         .by(_ -> ApiCall.json(200, new Items<>(guests(views.current())))),
                 Route.get(ApiWords.TROUBLES, "listTroubles", "List problems that need an administrator's attention")
                         .to(Access.ADMIN)

@@ -31,7 +31,8 @@ final class NoticeResources {
                         .answers(
                                 200,
                                 new Shape.ListOf(NoticeInfo.class),
-                                "the current announcement, followed by the notices from the settings file")
+                                "the response lists the current announcement first,"
+                                        + " and then the notices from the settings file")
                         .by(_ -> ApiCall.json(200, new Items<>(infos(notices)))),
                 Route.post(
                                 ApiWords.NOTICES,
@@ -42,7 +43,7 @@ final class NoticeResources {
                         .answers(
                                 200,
                                 new Shape.Record(NoticeInfo.class),
-                                "the new announcement; it appears on all gateways within seconds")
+                                "the announcement was saved and will appear on all gateways within seconds")
                         .fails(409, "this node does not have the gateway role")
                         .by(this::announce),
                 Route.delete(

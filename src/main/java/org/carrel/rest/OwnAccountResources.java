@@ -38,13 +38,14 @@ final class OwnAccountResources {
                 Route.post(
                                 ApiWords.CONFIRMATION,
                                 "confirm",
-                                "Confirm your password in the browser before you"
-                                        + " edit users or make another sensitive change")
+                                "Confirm your password. Browsers must do this before"
+                                        + " a sensitive change, such as editing a user")
                         .takes(ConfirmationRequest.class)
                         .answers(
                                 200,
                                 new Shape.Record(ConfirmationAnswer.class),
-                                "a confirmation value; include it in the requests that make the sensitive change")
+                                "your password was confirmed. The response contains a"
+                                        + " confirmation value, which you must send with each sensitive change")
                         .fails(409, "the request was not authenticated with a browser cookie")
                         .fails(429, "too many password attempts; the Retry-After header says when to try again")
                         .by(this::confirm),

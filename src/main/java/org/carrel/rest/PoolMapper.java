@@ -16,12 +16,12 @@ import org.carrel.port.Pools.Rented;
 /// What the REST interface says of a pool.
 final class PoolMapper {
     private static final String NOT_OURS =
-            "this machine was launched by another pool manager, or was launched with different"
-                    + " settings. Someone may be using the machine. If it is not in use, terminate it now";
+            "this machine was launched by another pool manager or with different settings."
+                    + " Check whether anyone is using the machine. If not, terminate the machine";
 
-    private static final String NOT_THERE =
-            "an earlier launch request for this pool slot used different parameters. The cloud"
-                    + " provider lists no machine for that request. The slot will be free again in a few minutes";
+    private static final String NOT_THERE = "this pool slot is blocked by an earlier launch request that used"
+            + " different parameters. The cloud provider lists no machine for that"
+            + " request, so the slot will be free again in a few minutes";
 
     private PoolMapper() {}
 

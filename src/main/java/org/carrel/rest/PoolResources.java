@@ -35,7 +35,7 @@ final class PoolResources {
         return List.of(
                 Route.get(ApiWords.POOLS, "listPools", "List the pools of cloud machines and the machines in each pool")
                         .to(Access.ADMIN)
-                        .answers(200, new Shape.Record(PoolsInfo.class), "the pools, sorted by name")
+                        .answers(200, new Shape.Record(PoolsInfo.class), "the response lists the pools, sorted by name")
                         .fails(503, "the node that manages the machine pool is not responding")
                         .by(apiCall -> ApiCall.json(200, PoolMapper.info(all(apiCall)))),
                 Route.get(ONE, "getPool", "Get a pool")
@@ -47,22 +47,21 @@ final class PoolResources {
                 change(
                                 "resize",
                                 "resizePool",
-                                "Resize a pool. The new size overrides the size in the"
-                                        + " settings file until you change that setting")
+                                "Resize a pool. The new size applies until you change the pool's size in the settings file")
                         .takes(PoolSizeRequest.class)
                         .by(this::resize),
                 change(
                                 "drain",
                                 "drainPool",
-                                "Drain a pool: stop assigning its machines to users,"
-                                        + " and terminate each machine once it is unused")
+                                "Drain a pool. The pool stops assigning machines to users, and"
+                                        + " terminates each machine when it is no longer in use")
                         .by(apiCall -> drain(apiCall, true)),
                 change("undrain", "undrainPool", "Let a drained pool assign machines to users again")
                         .by(apiCall -> drain(apiCall, false)),
                 change(
                                 "slots/{slot}/retire",
                                 "retireMachine",
-                                "Terminate a pool machine, either immediately or once it is unused")
+                                "Terminate a pool machine, either immediately or when it is no longer in use")
                         .takes(RetireRequest.class)
                         .by(this::retire));
     }

@@ -72,7 +72,10 @@ final class PublishedResources {
                                 "listPublished",
                                 "List the published apps that you own, or all published apps if you are an administrator")
                         .to(Access.USE_OR_PUBLISH)
-                        .answers(200, new Shape.ListOf(PublishedSummary.class), "the published apps, oldest first")
+                        .answers(
+                                200,
+                                new Shape.ListOf(PublishedSummary.class),
+                                "the response lists the published apps, oldest first")
                         .by(this::list),
                 Route.post(
                                 ApiWords.PUBLISHED,
@@ -116,20 +119,24 @@ final class PublishedResources {
                         .answers(
                                 202,
                                 new Shape.Record(PublishedDeployment.class),
-                                "the new deployment; it finishes immediately if the version has already been built")
+                                "the deployment was created. If the version has already"
+                                        + " been built, the deployment finishes immediately")
                         .by(refusing(this::deploy)),
                 Route.get(ONE + "/deployments/{id}", "deploymentLog", "Get the status and the log of a deployment")
                         .to(Access.USE_OR_PUBLISH)
                         .parameter(
-                                "first", Type.WHOLE_NUMBER, "the number of the first log line to return, starting at 0")
+                                "first",
+                                Type.WHOLE_NUMBER,
+                                "return the log starting at this line number; the first line is 0")
                         .parameter(
                                 "wait",
                                 Type.WHOLE_NUMBER,
-                                "how many seconds (at most 5) to wait for new log lines or for the deployment to finish")
+                                "wait up to this many seconds (at most 5) for new log lines or for the deployment to finish")
                         .answers(
                                 200,
                                 new Shape.Record(PublishedLog.class),
-                                "the status and log lines; repeat the request while the deployment is running")
+                                "the response contains the deployment's status and log lines;"
+                                        + " repeat the request until the deployment has finished")
                         .fails(404, NONE + ", or the deployment does not exist")
                         .fails(409, UNHEARD)
                         .by(refusing(this::log)),
@@ -151,15 +158,15 @@ final class PublishedResources {
                                 Route.post(
                                         ONE + "/title",
                                         "renamePublished",
-                                        "Rename a published app; once the app has been deployed, renaming does not change its URL"))
+                                        "Rename a published app. If the app has already been deployed, its URL does not change"))
                         .takes(PublishedNamesRequest.class)
                         .answers(200, APP, "the updated app")
                         .by(refusing(this::rename)),
                 changing(Route.post(
                                 ONE + "/trust",
                                 "trustPublished",
-                                "Mark a published app as trusted, which allows the app to run"
-                                        + " under the portal's host name (administrators only)"))
+                                "Mark a published app as trusted (administrators only). A"
+                                        + " trusted app can run under the portal's host name"))
                         .takes(PublishedTrustRequest.class)
                         .answers(200, APP, "the updated app")
                         .by(refusing(this::trust)));

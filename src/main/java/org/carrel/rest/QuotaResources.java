@@ -82,14 +82,15 @@ final class QuotaResources {
                         .answers(
                                 200,
                                 new Shape.ListOf(QuotaInfo.class),
-                                "the quotas of all users who have any of these: a session, a"
-                                        + " temporary quota increase, or recorded session time")
+                                "the response lists the quota of each user who has a session,"
+                                        + " a temporary quota increase, or recorded session time")
                         .by(this::list),
-                Route.get(ONE, "getQuota", "Get your quota and usage; administrators can get them for any user")
+                Route.get(ONE, "getQuota", "Get a user's quota and usage. Only administrators can specify another user")
                         .answers(
                                 200,
                                 one,
-                                "the user's limits, temporary quota increases, and session time used this week")
+                                "the response contains the user's limits, temporary"
+                                        + " quota increases, and session time used this week")
                         .fails(
                                 404,
                                 "the user does not exist, or you asked about another user and are not an administrator")
@@ -97,7 +98,10 @@ final class QuotaResources {
                 Route.post(ONE + "/grants", "grantMore", "Grant a user a temporary quota increase")
                         .to(Access.ADMIN)
                         .takes(GrantRequest.class)
-                        .answers(201, one, "the user's quota, including the new temporary increase")
+                        .answers(
+                                201,
+                                one,
+                                "the quota increase was granted; the response contains the user's updated quota")
                         .fails(404, "the user does not exist")
                         .fails(409, "this node cannot store any more temporary quota increases")
                         .by(this::grant),
@@ -215,8 +219,8 @@ final class QuotaResources {
         } catch (IOException silent) {
             throw apiCall.refuse(
                     503,
-                    node + " stores this temporary quota increase and is not"
-                            + " responding; try again when the node is back up");
+                    node + " is not responding, and this temporary quota increase is"
+                            + " stored on that node; try again when the node is back up");
         }
     }
 

@@ -46,16 +46,19 @@ final class RosterResources {
                         .parameter(
                                 "apply",
                                 Parameter.Type.YES_OR_NO,
-                                "apply the import; without this parameter, the response is only a preview")
+                                "import the users. Without this parameter, the request only previews the import")
                         .parameter(
                                 "groups",
                                 Parameter.Type.TEXT,
-                                "a comma-separated list of groups; all imported users are added to these groups")
+                                "add all imported users to the groups in this comma-separated list")
                         .parameter(
                                 "mail",
                                 Parameter.Type.YES_OR_NO,
                                 "email the invitation links to the addresses in the class list")
-                        .answers(200, new Shape.Record(RosterInfo.class), "the import result for each line of the file")
+                        .answers(
+                                200,
+                                new Shape.Record(RosterInfo.class),
+                                "the response contains the import result for each line of the file")
                         .fails(409, "no mail server is configured")
                         .fails(413, "the uploaded file is too large")
                         .by(this::take));

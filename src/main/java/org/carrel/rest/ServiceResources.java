@@ -65,7 +65,7 @@ final class ServiceResources {
                         .answers(
                                 200,
                                 new Shape.ListOf(ServiceInfo.class),
-                                "the services, in the same order as in the app catalog")
+                                "the response lists the services, in the same order as in the app catalog")
                         .by(this::list),
                 Route.get(ONE, "getService", "Get a service and its replicas")
                         .to(Access.ADMIN)
@@ -78,8 +78,8 @@ final class ServiceResources {
                         .answers(
                                 200,
                                 new Shape.Stream(),
-                                "a stream of 'step' events until the change to the number of replicas"
-                                        + " finishes; the change continues even if the client disconnects")
+                                "the response is a stream of 'step' events that ends when scaling"
+                                        + " finishes. Scaling continues even if the client disconnects")
                         .fails(404, "the service does not exist")
                         .fails(
                                 409,
@@ -108,9 +108,9 @@ final class ServiceResources {
         if (perNode > 0)
             throw apiCall.refuse(
                     409,
-                    "the setting `per-node` runs " + perNode + " replica(s) of " + app.id()
-                            + " on every node; change per-node in the settings file, or"
-                            + " exclude a node by running: carrel meta NODE service." + app.id() + "=off");
+                    "the setting `per-node` requires " + perNode + " replica(s) of " + app.id()
+                            + " on every node. To change the number, edit per-node in the"
+                            + " settings file. To exclude a node, run: carrel meta NODE service." + app.id() + "=off");
         return eventStreams.open(apiCall, asker -> {
             Feed<Step> steps = serviceLauncher
                     .launch(app.id(), copies)

@@ -95,8 +95,8 @@ final class SessionResources {
                         .parameter(
                                 "all",
                                 Type.YES_OR_NO,
-                                "include the sessions of all users. Only administrators, and managers"
-                                        + " of the app given in the `app` parameter, can use this option")
+                                "include the sessions of all users. Administrators can always use this option. App"
+                                        + " managers can use it if the `app` parameter names an app that they manage")
                         .answers(200, new Shape.ListOf(SessionInfo.class), "the sessions")
                         .by(this::list),
                 Route.post(
@@ -116,8 +116,8 @@ final class SessionResources {
                                         + " reached your quota; the 'detail' field says what to do")
                         .fails(
                                 503,
-                                "the nodes are full or draining, or you are waiting in"
-                                        + " line; the Retry-After header says when to try again")
+                                "the session cannot start yet, because the nodes are full or draining or you"
+                                        + " are waiting in line. The Retry-After header says when to try again")
                         .by(this::start),
                 Route.get(ONE, "getSession", "Get a session")
                         .answers(200, one, "the session")
@@ -130,8 +130,9 @@ final class SessionResources {
                         .parameter(
                                 "reason",
                                 Type.TEXT,
-                                "a message to show to the session's owner, at most " + MOST_REASON + " characters")
-                        .answers(200, one, "the session, whose state is now 'draining' or 'ended'")
+                                "show this message to the session's owner. The message can have at most " + MOST_REASON
+                                        + " characters")
+                        .answers(200, one, "the session is stopping or has stopped; its state is 'draining' or 'ended'")
                         .fails(404, "the session does not exist or belongs to another user")
                         .fails(503, "the node that runs the session is not responding")
                         .by(this::stop),
@@ -144,7 +145,8 @@ final class SessionResources {
                         .parameter(
                                 "lines",
                                 Type.WHOLE_NUMBER,
-                                "number of log lines, from 1 to " + MOST_LINES + "; default: " + USUAL_LINES)
+                                "set the number of log lines to return, from 1 to " + MOST_LINES + "; default: "
+                                        + USUAL_LINES)
                         .answers(200, new Shape.Text(), "the log lines, oldest first")
                         .fails(
                                 403,
@@ -197,8 +199,8 @@ final class SessionResources {
         if (apiCall.request().proof() == Proof.LOCAL)
             throw apiCall.refuse(
                     403,
-                    "this request requires a user identity, which the node's local"
-                            + " socket does not provide; send a token that belongs to a user");
+                    "this request must be made as a user, but the node's local socket"
+                            + " does not identify a user; send a token that belongs to a user");
         StartRequest wanted = apiCall.body(StartRequest.class);
         SessionKey key = key(wanted.app(), wanted.name(), apiCall, appCatalog);
         SessionRequest request = wanted(key, wanted, apiCall);

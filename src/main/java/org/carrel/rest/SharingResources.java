@@ -44,7 +44,8 @@ final class SharingResources {
                         .answers(
                                 200,
                                 sharing,
-                                "the participants, the share links and the pending join requests from administrators")
+                                "the response lists the session's participants, its share"
+                                        + " links, and pending join requests from administrators")
                         .fails(404, ABSENT)
                         .by(apiCall -> ApiCall.json(
                                 200, SharingInfo.of(session(apiCall).sharing()))),
@@ -52,7 +53,10 @@ final class SharingResources {
                                 SHARING,
                                 "endSharing",
                                 "Stop sharing your session: revoke all share links and remove all participants")
-                        .answers(200, sharing, "the sharing state of the session, now without participants or links")
+                        .answers(
+                                200,
+                                sharing,
+                                "the session is no longer shared; all participants and share links were removed")
                         .fails(404, ABSENT)
                         .fails(409, REFUSED)
                         .by(apiCall -> change(apiCall, new SharingChange.EndAll())),
@@ -69,7 +73,7 @@ final class SharingResources {
                                 LINKS + "/{link}",
                                 "endShareLink",
                                 "Revoke a share link; participants who already joined keep their access")
-                        .answers(200, sharing, "the updated sharing state of the session")
+                        .answers(200, sharing, "the response contains the updated sharing state of the session")
                         .fails(404, ABSENT)
                         .fails(409, REFUSED)
                         .by(apiCall -> change(apiCall, new SharingChange.Withdraw(apiCall.name("link")))),
@@ -77,7 +81,7 @@ final class SharingResources {
                                 PARTICIPANT,
                                 "endStay",
                                 "Remove a participant from a session; the participant cannot rejoin with the same link")
-                        .answers(200, sharing, "the updated sharing state of the session")
+                        .answers(200, sharing, "the response contains the updated sharing state of the session")
                         .fails(404, ABSENT)
                         .fails(409, REFUSED)
                         .by(apiCall -> change(apiCall, new SharingChange.Dismiss(user(apiCall)))),
@@ -87,8 +91,8 @@ final class SharingResources {
                         .answers(
                                 200,
                                 sharing,
-                                "the sharing state of the session. If the app lets administrators join"
-                                        + " without approval, this request joins the session immediately")
+                                "the response contains the sharing state of the session. If the app does not"
+                                        + " require the owner's approval, the administrator joins immediately")
                         .fails(404, ABSENT)
                         .fails(409, REFUSED)
                         .by(this::ask),
@@ -97,7 +101,7 @@ final class SharingResources {
                                 "answerJoinRequest",
                                 "Accept or decline an administrator's request to join your session")
                         .takes(JoinAnswer.class)
-                        .answers(200, sharing, "the updated sharing state of the session")
+                        .answers(200, sharing, "the response contains the updated sharing state of the session")
                         .fails(404, ABSENT)
                         .fails(409, REFUSED)
                         .by(apiCall -> change(
@@ -151,8 +155,8 @@ final class SharingResources {
         if (apiCall.asker().user() instanceof UserId user) return user;
         throw apiCall.refuse(
                 403,
-                "this request requires a user identity, which the node's local"
-                        + " socket does not provide; send a token that belongs to a user");
+                "this request must be made as a user, but the node's local socket"
+                        + " does not identify a user; send a token that belongs to a user");
     }
 
     private static UserId user(ApiCall apiCall) {

@@ -35,7 +35,7 @@ final class ShutOutResources {
                         .answers(
                                 200,
                                 new Shape.ListOf(ShutOutInfo.class),
-                                "the revoked nodes, most recently revoked first")
+                                "the response lists the revoked nodes, most recently revoked first")
                         .by(_ -> ApiCall.json(
                                 200,
                                 new Items<>(shutOuts.present().stream()
@@ -46,7 +46,10 @@ final class ShutOutResources {
                                 "letIn",
                                 "Allow a revoked node to connect to the cluster again; specify the node by ID or name")
                         .to(Access.ADMIN)
-                        .answers(200, new Shape.Record(ShutOutInfo.class), "the node that is no longer revoked")
+                        .answers(
+                                200,
+                                new Shape.Record(ShutOutInfo.class),
+                                "the node is no longer revoked and can connect to the cluster again")
                         .fails(404, "no revoked node has this name or ID")
                         .fails(409, "this node cannot undo revocations, or several revoked nodes have the given name")
                         .by(this::letIn));

@@ -49,15 +49,16 @@ final class TicketResources {
                                 ONE + "/events",
                                 "followLine",
                                 "Wait in line for a session; you keep your place while this event stream is open")
-                        .parameter("on", Type.TEXT, "the node that was selected for the session")
+                        .parameter("on", Type.TEXT, "start the session on this node")
                         .parameter(
                                 "chosen",
                                 Type.TEXT,
-                                "the selected startup options, as NAME=VALUE pairs. Example: size=large,r=4.5")
+                                "specify the selected startup options, as NAME=VALUE pairs. Example: size=large,r=4.5")
                         .answers(
                                 200,
                                 new Shape.Stream(),
-                                "a stream of 'waiting' events, followed by an 'over' event when the wait ends")
+                                "the response is a stream of 'waiting' events,"
+                                        + " followed by an 'over' event when the wait ends")
                         .fails(404, "the app does not exist, or you do not have access to it")
                         .fails(429, "too many event streams are open")
                         .by(this::follow),
@@ -65,7 +66,8 @@ final class TicketResources {
                         .answers(
                                 204,
                                 new Shape.Nothing(),
-                                "the request for a session was canceled, and any session that it started will be stopped")
+                                "the session request was canceled; if the request already"
+                                        + " started a session, that session will be stopped")
                         .fails(404, "the app does not exist, or you do not have access to it")
                         .by(this::callOff));
     }

@@ -60,7 +60,10 @@ final class TokenResources {
                                 "Create a token; requires your user name and password (HTTP Basic authentication)")
                         .to(Access.PASSWORD)
                         .takes(TokenRequest.class)
-                        .answers(201, new Shape.Record(TokenAnswer.class), "the token, which is shown only once")
+                        .answers(
+                                201,
+                                new Shape.Record(TokenAnswer.class),
+                                "the token was created; the token is shown only in this response")
                         .fails(409, "a token with this SHA-256 digest already exists")
                         .fails(429, "too many password attempts; the Retry-After header says when to try again")
                         .by(this::make),

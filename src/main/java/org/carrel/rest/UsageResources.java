@@ -35,14 +35,13 @@ final class UsageResources {
     List<Route> routes() {
         return List.of(Route.get(ApiWords.USAGE, "usage", "Get a usage report with hours, CPU, memory and cost")
                 .parameter(
-                        "by",
-                        Type.TEXT,
-                        "how to group the report: `user` (the default), `group`, `app`, `place` or `all`")
+                        "by", Type.TEXT, "group the report by `user` (the default), `group`, `app`, `place` or `all`")
                 .parameter(
                         "from",
                         Type.TEXT,
-                        "the first day of the report (example: 2026-12-01); default: the first day of this month")
-                .parameter("to", Type.TEXT, "the last day of the report, inclusive; default: today")
+                        "start the report on this date, such as 2026-12-01. The default"
+                                + " is the first day of the month in which the report ends")
+                .parameter("to", Type.TEXT, "include usage up to the end of this date. The default is today")
                 .parameter(
                         "step",
                         Type.TEXT,

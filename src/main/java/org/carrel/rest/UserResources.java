@@ -57,19 +57,18 @@ final class UserResources {
         return List.of(
                 Route.get(ApiWords.USERS, "listUsers", "List all users, including disabled users")
                         .to(Access.ADMIN)
-                        .answers(200, new Shape.ListOf(UserInfo.class), "the users, sorted by name")
+                        .answers(200, new Shape.ListOf(UserInfo.class), "the response lists the users, sorted by name")
                         .by(_ -> ApiCall.json(200, new Items<>(list()))),
                 Route.post(
                                 ApiWords.USERS,
                                 "addUser",
-                                "Add a user, either with a password or with an"
-                                        + " invitation link that lets the user set a password")
+                                "Add a user. You can set the password, or get an invitation link that lets the user set it")
                         .to(Access.ADMIN_PASSWORD)
                         .takes(NewUserRequest.class)
                         .answers(
                                 201,
                                 new Shape.Record(UserInvitation.class),
-                                "the new user, who now exists on all nodes")
+                                "the user was added and now exists on all nodes")
                         .fails(409, "a user with this name already exists, or the user cannot be added")
                         .by(this::add),
                 change("groups", "setGroups", "Add a user to groups or remove the user from groups")
@@ -113,7 +112,7 @@ final class UserResources {
                         .answers(
                                 200,
                                 new Shape.Record(UserInvitation.class),
-                                "the invitation link, which is shown only once")
+                                "the invitation link was created; the link is shown only in this response")
                         .fails(404, "the user does not exist or is defined in a users file")
                         .fails(409, "the user signs in through an identity provider and has no password in Carrel")
                         .by(this::invite),
@@ -135,12 +134,13 @@ final class UserResources {
                         .answers(
                                 201,
                                 new Shape.Record(OpenInvitation.class),
-                                "the invitation link, which is shown only once")
+                                "the invitation link was created; the link is shown only in this response")
                         .by(this::inviteMany),
                 Route.delete(
                                 ApiWords.OPEN_INVITATIONS + "/{group}",
                                 "endInvitations",
-                                "Revoke the invitation links that let students create their own accounts in a group")
+                                "Revoke a group's invitation links, so that students"
+                                        + " can no longer use them to create accounts")
                         .to(Access.ADMIN_PASSWORD)
                         .answers(204, new Shape.Nothing(), "the group's existing invitation links were revoked")
                         .by(this::endInvitations));

@@ -106,7 +106,7 @@ class RserveTest {
                 }
         }
         var launched = one.command("launch", "2", "engine");
-        assertThat(launched.said()).contains("change per-node in the settings file");
+        assertThat(launched.said()).contains("To change the number, edit per-node in the settings file");
         assertThat(launched.status()).isNotZero();
         assertThat(RawHttp.send(one.port, "localhost:" + one.port, "GET", "/service/engine/", "")
                         .statusLine())
