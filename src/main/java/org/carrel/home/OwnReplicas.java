@@ -200,26 +200,39 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
 
     @Override
     public Answer<Replica> restore(Owner user) throws IOException, InterruptedException {
+        return restore(user, false);
+    }
+
+    @Override
+    public Answer<Replica> recover(Owner user, NodeId from) throws IOException, InterruptedException {
+        Optional<NodeName> sender = name(from);
+        if (sender.isEmpty() || !sender.equals(homes.book().of(user)))
+            return new Answer.Refused<>("only the node that stores the home directory of " + user + " can recover it");
+        return restore(user, true);
+    }
+
+    private Answer<Replica> restore(Owner user, boolean isLost) throws IOException, InterruptedException {
         // a second click would set aside what the first one has restored
         if (!restoring.add(user))
             return new Answer.Refused<>("the home directory is being restored from its replica; try again in a minute");
         try {
-            return restoreOnce(user);
+            return restoreOnce(user, isLost);
         } finally {
             restoring.remove(user);
         }
     }
 
-    private Answer<Replica> restoreOnce(Owner user) throws IOException, InterruptedException {
+    private Answer<Replica> restoreOnce(Owner user, boolean isLost) throws IOException, InterruptedException {
         Optional<NodeName> home = homes.book().of(user);
         Optional<Replica> replica = list.of(user);
         if (replica.isEmpty())
             return new Answer.Refused<>("the home directory of " + user + " has no replica on " + homes.me());
         if (home.equals(Optional.of(homes.me())))
             return new Answer.Refused<>("the home directory of " + user + " is already on " + homes.me());
-        if (home.map(views.current().others()::get)
-                .filter(other -> other.state() != OtherNode.State.UNREACHABLE)
-                .isPresent())
+        if (!isLost
+                && home.map(views.current().others()::get)
+                        .filter(other -> other.state() != OtherNode.State.UNREACHABLE)
+                        .isPresent())
             return new Answer.Refused<>("the home directory of " + user + " is on " + home.get()
                     + ", which is reachable; to move the home, use carrel home move");
         // one that was under way when the machine died would be waited for

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -126,7 +127,13 @@ public final class Replicator implements Troubles, AutoCloseable {
         own.learn(answers);
         own.tidy(heard.values().stream().map(Heard::kept).toList());
         boolean startsGoFirst = startsGoFirst(view, now);
+        Set<Owner> onDisk = Set.copyOf(homeFiles.present());
         for (Owner user : here()) {
+            // Sending a missing home would replace its replica with an empty directory.
+            if (!onDisk.contains(user) && hasReplica(user)) {
+                recover(user, answers);
+                continue;
+            }
             if (startsGoFirst && !hasReplica(user)) continue;
             Optional<NodeName> to = isDue(user, now) ? holder(user, answers.keySet()) : Optional.empty();
             if (to.isPresent() && underWay.add(user)) transfers.execute(() -> send(user, to.get(), false));
@@ -139,6 +146,14 @@ public final class Replicator implements Troubles, AutoCloseable {
                 .filter(user -> isRested(user, now, every))
                 .filter(underWay::add)
                 .forEach(user -> transfers.execute(() -> send(user, node, true))));
+    }
+
+    private void recover(Owner user, Map<NodeName, Kept> answers) throws IOException, InterruptedException {
+        Map<Instant, NodeName> holders = new HashMap<>();
+        answers.forEach((node, kept) -> kept.of(user).ifPresent(replica -> holders.put(replica.at(), node)));
+        Optional<NodeName> newest =
+                holders.keySet().stream().max(Comparator.naturalOrder()).map(holders::get);
+        if (newest.isPresent()) nodes.at(newest.get()).replicas().recover(user, sender.me());
     }
 
     private boolean startsGoFirst(View view, Instant now) {

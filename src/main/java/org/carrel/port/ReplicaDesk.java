@@ -61,4 +61,8 @@ public interface ReplicaDesk {
 
     /// The replica here becomes the home, when the home's machine is out of reach.
     Answer<Replica> restore(Owner user) throws IOException, InterruptedException;
+
+    /// Makes the replica on this node the home, because the home's own node has lost its files.
+    /// @param from the caller, according to its certificate; only the home's node may ask
+    Answer<Replica> recover(Owner user, NodeId from) throws IOException, InterruptedException;
 }

@@ -204,6 +204,13 @@ final class NodeCalls {
             HomeWords.OfUser.class,
             ReplicaWords.Restored.class,
             NodeServer::replicaRestore);
+    static final NodeCall<HomeWords.OfUser, ReplicaWords.Restored> REPLICA_RECOVER = row(
+            "/v1/replica/recover",
+            AGENTS,
+            AGENTS,
+            HomeWords.OfUser.class,
+            ReplicaWords.Restored.class,
+            NodeServer::replicaRecover);
 
     // backups: a gateway is told everything of this machine but the cluster's key
 

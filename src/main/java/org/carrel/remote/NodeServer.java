@@ -229,6 +229,10 @@ public final class NodeServer implements Calls, AutoCloseable {
         return replicas(desk -> ReplicaWords.Restored.of(desk.restore(Owner.parse(asked.user()))));
     }
 
+    ReplicaWords.Restored replicaRecover(Peer peer, HomeWords.OfUser asked) throws InterruptedException {
+        return replicas(desk -> ReplicaWords.Restored.of(desk.recover(Owner.parse(asked.user()), peer.node())));
+    }
+
     private interface OfReplicas<T> {
         T ask(ReplicaDesk desk) throws IOException, InterruptedException;
     }

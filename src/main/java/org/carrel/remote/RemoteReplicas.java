@@ -49,4 +49,13 @@ record RemoteReplicas(RemoteNode node) implements ReplicaDesk {
                 DISK_PATIENCE,
                 ReplicaWords.Restored::answer);
     }
+
+    @Override
+    public Answer<Replica> recover(Owner user, NodeId from) throws IOException, InterruptedException {
+        return node.ask(
+                NodeCalls.REPLICA_RECOVER,
+                new HomeWords.OfUser(user.value()),
+                DISK_PATIENCE,
+                ReplicaWords.Restored::answer);
+    }
 }

@@ -277,6 +277,20 @@ class ReplicationTest {
     }
 
     @Test
+    void a_missing_home_is_recovered_from_its_replica() throws Exception {
+        Machine n1 = machine("n1");
+        Files.createDirectories(n1.home());
+        Files.writeString(n1.home().resolve("note"), "dear");
+        n1.replicator.look();
+        Machine second = holder();
+        Files.move(n1.home(), root.resolve("the broken disk"));
+        now = now.plus(Duration.ofDays(2));
+        n1.replicator.look();
+        assertThat(second.homes.book().of(ADA)).contains(second.name);
+        assertThat(second.home().resolve("note")).hasContent("dear");
+    }
+
+    @Test
     void a_second_click_changes_nothing() throws Exception {
         Machine n1 = machine("n1");
         Files.createDirectories(n1.home());
