@@ -18,6 +18,7 @@ import org.carrel.api.TextFile;
 import org.carrel.backup.Archive;
 import org.carrel.backup.Archive.Checked;
 import org.carrel.backup.Archive.OfNode;
+import org.carrel.backup.HomeRestore;
 import org.carrel.cli.CommandEnvironment;
 import org.carrel.cli.Passphrase;
 import org.carrel.domain.machine.NodeName;
@@ -99,27 +100,30 @@ public final class RestoreCommand implements Callable<Integer> {
             throw new IOException("nothing was restored because the restore was not"
                     + " confirmed; use --yes to skip the confirmation");
         try (NodeRestore restore = new NodeRestore(archive, node, also, KindRegistry.ofThisMachine())) {
-            for (Archive.Taker taker : restore.takers())
-                try (InputStream again = open(unlock)) {
-                    Archive.read(again, taker);
-                }
-            report(restore, node);
+            report(restore.run(() -> open(unlock)), node);
         }
         archive.end().missing().forEach(what -> System.out.println("Missing from the backup: " + what));
         return 0;
     }
 
-    private static void report(NodeRestore restore, OfNode node) {
-        System.out.println("Restored node " + node.name() + " on this machine, with the files of " + restore.homes()
+    private static void report(NodeRestore.Result result, OfNode node) {
+        HomeRestore.Result homes = result.homes();
+        System.out.println("Restored node " + node.name() + " on this machine, with the files of " + homes.restored()
                 + " users and services.");
-        if (restore.kept() > 0)
-            System.out.println(
-                    restore.kept() + " home directories already existed on this machine and were not restored,"
-                            + " because sessions may be using them.");
-        if (restore.replaced() > 0)
-            System.out.println(
-                    restore.replaced() + " existing files were replaced. The old versions were kept with the suffix "
-                            + restore.aside() + ".");
+        if (homes.kept() > 0)
+            System.out.println(homes.kept() + " home directories already existed on this machine and were not restored,"
+                    + " because sessions may be using them.");
+        for (HomeRestore.SetAside directory : homes.setAside())
+            System.out.println("Set aside as "
+                    + result.homesDirectory().resolve(".aside." + directory.owner() + ".TIME") + ": "
+                    + directory
+                            .from()
+                            .map(from -> "the directory from node " + from + ", which was not the current home.")
+                            .orElse("the directory that was on this machine before the restore."));
+        if (result.replaced() > 0)
+            System.out.println(result.replaced()
+                    + " existing files were replaced. The old versions were kept with the suffix " + result.suffix()
+                    + ".");
         System.out.println("Next: check the addresses in " + node.settings()
                 + ", and install R and any other software that the apps need. Then start"
                 + " Carrel with `systemctl start carrel` or with: carrel up --config " + node.settings());

@@ -64,6 +64,12 @@ public final class LocalHomes implements Homes {
         this.book = book;
     }
 
+    /// Reads the locations from disk, for a restore.
+    /// @param directory as for `open`
+    public static HomeLocations storedLocations(Path directory) throws IOException {
+        return new HomeLocationsFile(directory.resolve("book")).read().book();
+    }
+
     /// For a machine that was given the files of others: their homes are here now. While nobody has the book open.
     /// @param directory as for `open`
     public static void takeOver(Path directory, NodeName me, Set<NodeName> others) throws IOException {

@@ -21,6 +21,7 @@ import org.carrel.backup.FilesPart;
 import org.carrel.backup.KeyPart;
 import org.carrel.backup.NodeBackup;
 import org.carrel.backup.Part;
+import org.carrel.backup.PartNames;
 import org.carrel.config.BackupSettings;
 import org.carrel.config.LedgerSettings;
 import org.carrel.config.MailSettings;
@@ -46,11 +47,6 @@ import org.carrel.trust.ClusterKey;
 /// | `ledger.db` | who used what |
 /// | `homes/<owner>.tar` | files of users and services |
 final class BackupSide implements NodeBackup.Source, AutoCloseable {
-    static final String FILES = "files.tar";
-    static final String LEDGER = "ledger.db";
-    static final String HOMES = "homes/";
-    private static final String TAR = ".tar";
-
     /// In the agent's directory: what belongs to a program that runs, and what is fetched again.
     private static final Set<String> PASSING = Set.of("lock", "control.sock", "local.sock", "fetches", "builds");
 
@@ -105,10 +101,10 @@ final class BackupSide implements NodeBackup.Source, AutoCloseable {
 
     @Override
     public Content content() throws IOException {
-        List<String> parts = new ArrayList<>(List.of(FILES, LEDGER));
+        List<String> parts = new ArrayList<>(List.of(PartNames.FILES, PartNames.LEDGER));
         if (homes.isPresent())
             for (Owner owner : homes.get().present())
-                if (isKept(owner) && parts.size() < BackupDesk.PARTS_MOST) parts.add(HOMES + owner.value() + TAR);
+                if (isKept(owner) && parts.size() < BackupDesk.PARTS_MOST) parts.add(PartNames.home(owner));
         return new Content(
                 ProgramVersion.current().number(),
                 file.toString(),
@@ -122,18 +118,14 @@ final class BackupSide implements NodeBackup.Source, AutoCloseable {
         return !owner.is(Owner.Role.ITSELF) && !owner.is(Owner.Role.WARM);
     }
 
-    static Owner ownerOf(String part) {
-        return Owner.parse(part.substring(HOMES.length(), part.length() - TAR.length()));
-    }
-
     @Override
     public Part part(String name) throws IOException {
-        if (name.equals(FILES)) return files();
-        if (name.equals(LEDGER)) return this::writeLedger;
-        if (!name.startsWith(HOMES) || !name.endsWith(TAR) || homes.isEmpty())
+        if (name.equals(PartNames.FILES)) return files();
+        if (name.equals(PartNames.LEDGER)) return this::writeLedger;
+        if (!PartNames.isHome(name) || homes.isEmpty())
             throw new IOException("the backup of this node has no part named " + name);
         HomeFiles files = homes.get();
-        Owner owner = ownerOf(name);
+        Owner owner = PartNames.ownerOf(name).orElseThrow();
         return to -> {
             files.packInUse(owner, to);
             return List.of();

@@ -8,6 +8,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,11 +20,14 @@ import org.carrel.backup.Archive.Checked;
 import org.carrel.backup.Archive.OfNode;
 import org.carrel.backup.Archive.Whole;
 import org.carrel.backup.FilesRestore;
+import org.carrel.backup.HomeRestore;
 import org.carrel.backup.KeyPart;
+import org.carrel.backup.PartNames;
 import org.carrel.config.Configuration;
 import org.carrel.config.Configuration.Loaded;
 import org.carrel.config.Settings;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.Owner;
 import org.carrel.home.LocalHomes;
 import org.carrel.launch.process.ProcessLauncher;
@@ -32,36 +36,54 @@ import org.carrel.port.HomeFiles;
 import org.carrel.trust.ClusterKey;
 import org.jspecify.annotations.Nullable;
 
-/// Makes this machine one of a backup's nodes: takes its parts as they come, files first. Where sessions are known
-/// already, they may still run: then the journal, the ledger and the homes that are here are newer than the backup and
-/// stay, and the next start finds those sessions. Users' files are unpacked by the privileged starter, as everywhere:
-/// from then on this program isn't root.
+/// Restores one node of a backup on this machine. The node's files come first, because its settings say where
+/// everything else belongs.
+///
+/// If the machine has a session journal, those sessions may still be running. The journal, the ledger and the homes on
+/// the machine are then newer than the backup and are kept, so that the next start finds the sessions again.
+///
+/// The privileged starter unpacks the homes. This process gives up root before the first home is unpacked.
 public final class NodeRestore implements AutoCloseable {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
     private final OfNode node;
     private final Set<NodeName> others;
-    private final Set<String> whole;
+    private final Map<String, Whole> completeParts;
     private final KindRegistry plugIns;
-    private final String aside = ".before-restore-" + TIME.format(Instant.now());
+    private final String suffix = ".before-restore-" + TIME.format(Instant.now());
+    private final HomeRestore.Survey survey = new HomeRestore.Survey();
     private Optional<KeyPart> key = Optional.empty();
     private @Nullable Settings settings;
     private @Nullable Launchers launchers;
     private @Nullable ProcessLauncher launcher;
-    private Set<Owner> present = Set.of();
+    private @Nullable HomeRestore homes;
     private boolean hasSessions;
-    private int homes;
-    private int kept;
     private int replaced;
 
-    /// @param node   one of those in the archive
-    /// @param others whose users' files and ledgers this machine takes too
+    /// @param replaced       the number of existing files that differed from the backup
+    /// @param suffix         what was appended to the names of those files
+    /// @param homesDirectory where the homes are, including those that were set aside
+    public record Result(HomeRestore.Result homes, int replaced, String suffix, Path homesDirectory) {}
+
+    /// Opens the decrypted archive at its start.
+    public interface Opener {
+        InputStream open() throws IOException;
+    }
+
+    private interface PartAction {
+        void run(NodeName of, String part, InputStream content) throws IOException, InterruptedException;
+    }
+
+    /// @param node   the node in the archive that this machine becomes
+    /// @param others the nodes whose homes and ledgers this machine also takes
     public NodeRestore(Checked archive, OfNode node, Set<NodeName> others, KindRegistry plugIns) {
         this.node = node;
-        this.others = Set.copyOf(others);
+        this.others = others.stream()
+                .filter(other -> !other.value().equals(node.name()))
+                .collect(Collectors.toSet());
         this.plugIns = plugIns;
-        this.whole = archive.end().parts().stream().map(Whole::name).collect(Collectors.toSet());
+        this.completeParts = archive.end().parts().stream().collect(Collectors.toMap(Whole::name, part -> part));
     }
 
     /// @throws IOException when a Carrel runs here with that state
@@ -72,60 +94,57 @@ public final class NodeRestore implements AutoCloseable {
                     + ". Stop it first (sessions keep running): systemctl stop carrel");
     }
 
-    /// of users and services
-    public int homes() {
-        return homes;
-    }
-
-    /// Homes that were here and stayed.
-    public int kept() {
-        return kept;
-    }
-
-    /// Files that were there and are others now; the old ones have longer names.
-    public int replaced() {
-        return replaced;
-    }
-
-    /// the end of those longer names
-    public String aside() {
-        return aside;
-    }
-
-    /// How often the archive is to be read, and by whom: the settings say where all else belongs, and may stand behind
-    /// another machine's parts.
-    public List<Archive.Taker> takers() {
-        return others.isEmpty() ? List.of(this::take) : List.of(this::takeFiles, this::takeData);
-    }
-
-    private void take(String part, InputStream from) throws IOException, InterruptedException {
-        takeFiles(part, from);
-        takeData(part, from);
-    }
-
-    private void takeFiles(String part, InputStream from) throws IOException {
-        if (!whole.contains(part)) return;
-        if (part.equals(Archive.KEY)) key = Optional.of(KeyPart.read(from));
-        if (part.equals(node.name() + "/" + BackupSide.FILES)) files(from);
-    }
-
-    private void takeData(String part, InputStream from) throws IOException, InterruptedException {
-        int slash = part.indexOf('/');
-        if (!whole.contains(part) || slash < 0) return;
-        String of = part.substring(0, slash);
-        String own = part.substring(slash + 1);
-        if (!of.equals(node.name()) && !others.contains(new NodeName(of))) return;
-        if (own.equals(BackupSide.LEDGER)) ledger(from);
-        else if (own.startsWith(BackupSide.HOMES)) home(BackupSide.ownerOf(own), from);
-    }
-
-    private void home(Owner owner, InputStream from) throws IOException, InterruptedException {
-        HomeFiles files = homeFiles();
-        if (present.contains(owner)) kept++;
+    public Result run(Opener archive) throws IOException, InterruptedException {
+        if (others.isEmpty()) read(archive, this::restoreFiles, this::restoreData);
         else {
-            files.unpack(owner, from);
-            homes++;
+            read(archive, this::restoreFiles, this::surveyHome);
+            if (homes().hasOutdated()) read(archive, this::restoreOutdatedHome);
+            read(archive, this::restoreData);
+            // Last, so that a restore that is interrupted and repeated chooses the same homes.
+            LocalHomes.takeOver(Launchers.homeDirectory(restored()), new NodeName(node.name()), others);
         }
+        return new Result(
+                homes == null ? HomeRestore.Result.NOTHING : homes.result(),
+                replaced,
+                suffix,
+                Launchers.directories(restored()).homes());
+    }
+
+    /// One pass over the complete parts of the nodes that are being restored.
+    private void read(Opener archive, PartAction... actions) throws IOException, InterruptedException {
+        try (InputStream all = archive.open()) {
+            Archive.read(all, (name, content) -> {
+                if (!completeParts.containsKey(name)) return;
+                if (name.equals(Archive.KEY)) key = Optional.of(KeyPart.read(content));
+                int slash = name.indexOf('/');
+                if (slash < 0) return;
+                NodeName of = new NodeName(name.substring(0, slash));
+                if (of.value().equals(node.name()) || others.contains(of))
+                    for (PartAction action : actions) action.run(of, name.substring(slash + 1), content);
+            });
+        }
+    }
+
+    private void restoreFiles(NodeName of, String part, InputStream content) throws IOException {
+        if (of.value().equals(node.name()) && part.equals(PartNames.FILES)) files(content);
+    }
+
+    private void surveyHome(NodeName of, String part, InputStream content) throws IOException {
+        Optional<Owner> owner = PartNames.ownerOf(part);
+        Whole whole = completeParts.get(of + "/" + part);
+        if (owner.isPresent() && whole != null) survey.add(of, owner.get(), whole.bytes(), content);
+    }
+
+    private void restoreOutdatedHome(NodeName of, String part, InputStream content)
+            throws IOException, InterruptedException {
+        Optional<Owner> owner = PartNames.ownerOf(part);
+        if (owner.isPresent()) homes().restoreOutdated(of, owner.get(), content);
+    }
+
+    private void restoreData(NodeName of, String part, InputStream content) throws IOException, InterruptedException {
+        Optional<Owner> owner = PartNames.ownerOf(part);
+        if (owner.isPresent()) homes().restoreCurrent(of, owner.get(), content);
+        else if (part.equals(PartNames.LEDGER)) ledger(content);
     }
 
     private void files(InputStream from) throws IOException {
@@ -135,14 +154,12 @@ public final class NodeRestore implements AutoCloseable {
         hasSessions = hasEntries(agent.resolve("journal"));
         replaced = new FilesRestore(
                         path -> hasSessions && (path.startsWith(agent) || path.equals(book) && Files.exists(book)),
-                        aside,
+                        suffix,
                         Privileges.isRoot())
                 .put(from);
         settings = load();
         Path ledger = Launchers.ledgerDirectory(settings);
-        if (!hasSessions) Books.layAside(ledger, ledger.resolve("ledger" + aside));
-        if (!others.isEmpty())
-            LocalHomes.takeOver(Launchers.homeDirectory(settings), new NodeName(node.name()), others);
+        if (!hasSessions) Books.layAside(ledger, ledger.resolve("ledger" + suffix));
         Path directory = settings.cluster().key();
         if (key.isPresent() && Files.notExists(directory)) {
             Files.createDirectories(directory.resolveSibling(""));
@@ -169,11 +186,11 @@ public final class NodeRestore implements AutoCloseable {
         };
     }
 
-    /// Added to what is here: the ledger of sessions that may still run, or those of other machines.
+    /// Merges the records, because the ledger may already hold those of running sessions or of another node.
     private void ledger(InputStream from) throws IOException {
         Path directory = Launchers.ledgerDirectory(restored());
         Path beside = Files.createDirectories(directory.resolve("restore"));
-        Path copy = beside.resolve(BackupSide.LEDGER);
+        Path copy = beside.resolve(PartNames.LEDGER);
         try {
             Files.copy(from, copy, StandardCopyOption.REPLACE_EXISTING);
             Books.merge(directory, beside);
@@ -188,17 +205,19 @@ public final class NodeRestore implements AutoCloseable {
         return settings;
     }
 
-    private HomeFiles homeFiles() throws IOException, InterruptedException {
-        if (launcher == null) {
-            Settings here = restored();
-            launchers = Launchers.begin(
-                    Optional.empty(), here, Launchers.uids(here.sharedHomes().orElse(here.stateDirectory())));
-            launchers.giveUpRoot(here);
-            launcher = launchers.launcher();
-            // without sessions they are nobody's desk: the backup's take their place, and they are kept aside
-            if (hasSessions) present = Set.copyOf(launcher.homes().orElseThrow().present());
-        }
-        return launcher.homes().orElseThrow();
+    private HomeRestore homes() throws IOException, InterruptedException {
+        if (homes != null) return homes;
+        Settings here = restored();
+        HomeLocations locations = LocalHomes.storedLocations(Launchers.homeDirectory(here));
+        launchers = Launchers.begin(Optional.empty(), here, Launchers.uids(here));
+        launchers.giveUpRoot(here);
+        launcher = launchers.launcher();
+        HomeFiles files = launcher.homes().orElseThrow();
+        Set<Owner> inUse = new HashSet<>(hasSessions ? files.present() : List.of());
+        // A directory on this machine is not the user's home if the home is on one of the other nodes.
+        inUse.removeIf(owner -> locations.of(owner).filter(others::contains).isPresent());
+        homes = new HomeRestore(files, survey.choose(locations), inUse);
+        return homes;
     }
 
     @Override

@@ -186,14 +186,18 @@ final class LocalHomeFiles implements HomeFiles {
 
     @Override
     public void setAside(Owner user) throws IOException {
+        Instant now = Instant.now();
+        // A restore can set two directories of one user aside within a millisecond.
+        while (Files.exists(aside(user, now), LinkOption.NOFOLLOW_LINKS)) now = now.plusMillis(1);
         try {
-            Files.move(
-                    homes.resolve(user.value()),
-                    homes.resolve(".aside." + user + "." + TIME.format(Instant.now())),
-                    StandardCopyOption.ATOMIC_MOVE);
+            Files.move(homes.resolve(user.value()), aside(user, now), StandardCopyOption.ATOMIC_MOVE);
         } catch (NoSuchFileException none) {
             // there was no home
         }
+    }
+
+    private Path aside(Owner user, Instant time) {
+        return homes.resolve(".aside." + user + "." + TIME.format(time));
     }
 
     private void discard(Path arriving, FileOwner owner) throws IOException {

@@ -1,0 +1,2 @@
+/// Decisions about backups: which of a user's directories a restore makes the home (`HomeChoice`).
+package org.carrel.domain.backup;
