@@ -54,16 +54,15 @@ final class Adoption {
             if (known.contains(id)) return;
             orphans.put(id, handle);
             log.warn(
-                    "found a running process or container that has no session record, and left it"
-                            + " running session={} handle={} next=\"inspect it, then stop it manually\"",
+                    "found a running process or container that belongs to no known session; Carrel did"
+                            + " not stop it session={} handle={} next=\"inspect it, then stop it manually\"",
                     id,
                     handle);
         });
         for (SessionId id : contents.unreadable())
             if (!found.containsKey(id))
                 log.warn(
-                        "the record of a session is unreadable, and no process or"
-                                + " container was found for the session session={}",
+                        "a session has an unreadable record, and its process or container was not found session={}",
                         id);
         for (SessionId id : contents.unwritten()) if (!found.containsKey(id)) forget(id);
         return adopted;

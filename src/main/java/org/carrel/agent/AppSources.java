@@ -159,10 +159,9 @@ public final class AppSources implements AppCatalog, Troubles, AutoCloseable {
                 .limit(MOST)
                 .map(it -> new Trouble(
                         "source",
-                        it.getKey() + " is still running from its previous files because the update failed: "
-                                + it.getValue(),
-                        "correct the setting `source` or `prepare` of the"
-                                + " app, or go back to the app's previous revision"))
+                        it.getKey() + " is still using its previous files because the update failed: " + it.getValue(),
+                        "correct the app's `source` or `prepare` setting, or"
+                                + " roll back to the app's previous revision"))
                 .toList();
     }
 

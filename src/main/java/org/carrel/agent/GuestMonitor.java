@@ -92,8 +92,8 @@ final class GuestMonitor {
             return launcher.guests();
         } catch (IOException unseen) {
             log.warn(
-                    "could not list the users who bypassed Carrel and"
-                            + " signed in to an app directly launcher={} cause={}",
+                    "could not list the users who signed in to an app directly"
+                            + " instead of through Carrel launcher={} cause={}",
                     launcher.name(),
                     unseen.toString());
             return List.of();

@@ -134,8 +134,8 @@ final class Journal {
                     Files.readString(epochFile, StandardCharsets.US_ASCII).trim());
         } catch (NoSuchFileException e) {
             log.info(
-                    "the file that counts this node's restarts was not found;"
-                            + " assuming that the node is starting for the first time file={}",
+                    "this node's restart counter file was not found, so Carrel"
+                            + " assumes that the node is starting for the first time file={}",
                     epochFile);
         } catch (IOException | NumberFormatException e) {
             log.warn(
@@ -171,7 +171,7 @@ final class Journal {
             try {
                 write(record);
                 log.warn(
-                        "repaired a session record by using the intact copy session={} from={}",
+                        "repaired a damaged session record from its second copy session={} from={}",
                         id,
                         first.isPresent() ? RECORD : COPY);
             } catch (IOException e) {

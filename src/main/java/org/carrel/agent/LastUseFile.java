@@ -34,8 +34,7 @@ record LastUseFile(Duration sinceInput, Duration sinceBusy) {
             return JUST_NOW;
         } catch (IOException | NumberFormatException broken) {
             log.warn(
-                    "could not read the time when a session was last used, so the"
-                            + " session's idle timer starts again file={} cause={}",
+                    "could not read when a session was last used; its idle timer was reset file={} cause={}",
                     directory,
                     broken);
         }

@@ -167,11 +167,12 @@ final class NewSessions {
             // a begin of this node has no token, and nobody withdraws it
             case NodeAnswer.Superseded superseded ->
                 throw new IllegalStateException(
-                        "internal error: unexpected response to a start request that has no fencing token: "
+                        "internal error: a start request without a fencing token received an unexpected response: "
                                 + superseded);
             case NodeAnswer.Restarted restarted ->
                 throw new IllegalStateException(
-                        "internal error: unexpected response to a start request that has no epoch: " + restarted);
+                        "internal error: a start request without an epoch received an unexpected response: "
+                                + restarted);
             case NodeAnswer.Withdrawn withdrawn ->
                 new Begun.Impossible("this request was canceled; start the session again");
             case NodeAnswer.Report report ->

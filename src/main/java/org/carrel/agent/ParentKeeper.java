@@ -143,7 +143,7 @@ final class ParentKeeper implements Troubles, AutoCloseable {
         return Optional.ofNullable(attempts.get(app))
                 .filter(attempt -> attempt.loaded().equals(loaded))
                 .flatMap(Attempt::refusal)
-                .orElse("no parent process has loaded the current version of the app yet");
+                .orElse("the current version of the app has not been preloaded in a parent process yet");
     }
 
     @Override
@@ -156,8 +156,8 @@ final class ParentKeeper implements Troubles, AutoCloseable {
                                         new Trouble(
                                                 "fork",
                                                 "sessions of " + app + " start without forking, because " + why,
-                                                "change the app to open connections in its server function or in onStart, instead of"
-                                                        + " during loading. Alternatively, turn off forking with the setting `start: ordinary`"))));
+                                                "change the app so that it opens connections in its server function or in onStart, not"
+                                                        + " while the app is loading. Alternatively, set `start: ordinary` to turn off forking"))));
         return all.stream().limit(Troubles.MOST).toList();
     }
 
@@ -226,7 +226,7 @@ final class ParentKeeper implements Troubles, AutoCloseable {
                 .isEmpty();
         if (needed || parent.state() instanceof Draining) return;
         log.info(
-                "stopping a parent process, because new sessions are no longer forked from it app={} session={}",
+                "stopping a parent process that is no longer needed to start new sessions app={} session={}",
                 parent.app(),
                 parent.id());
         node.stop(parent.id(), OUT_OF_DATE);

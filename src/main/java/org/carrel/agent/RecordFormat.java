@@ -71,8 +71,8 @@ final class RecordFormat {
         short version = head.getShort();
         int length = head.getInt();
         if (length != bytes.length - HEAD_BYTES)
-            throw new IOException(
-                    "the record header declares " + length + " bytes, but the body has " + (bytes.length - HEAD_BYTES));
+            throw new IOException("the session record is damaged: its header gives a length of " + length
+                    + " bytes, but the body has " + (bytes.length - HEAD_BYTES));
         if (head.getInt() != checksum(bytes)) throw new IOException("checksum mismatch");
         if (version != VERSION) throw new IOException("unsupported record version " + version);
         try {

@@ -27,7 +27,7 @@ record SeatLauncher(Function<SessionId, Path> records) implements Launcher {
     @Override
     public Handle launch(LaunchSpec spec) {
         throw new IllegalStateException(
-                "a user's seat in a shared session has no process of its own, so it cannot be launched: " + spec.id());
+                "cannot launch a process for a user who shares an existing session: " + spec.id());
     }
 
     @Override

@@ -77,8 +77,8 @@ final class ServiceKeeper implements AutoCloseable {
         try {
             agent.change(ServiceMetadata.want(running));
             log.warn(
-                    "this node's list of services was lost and has been"
-                            + " rebuilt from the services that are running apps={}",
+                    "this node's list of services was lost; Carrel rebuilt"
+                            + " the list from the running services apps={}",
                     running);
         } catch (IOException e) {
             log.error("could not save the list of services apps={} cause=\"{}\"", running, e.toString());

@@ -167,7 +167,7 @@ final class SessionStop {
 
     /// A launch that came too late.
     void discard(SessionId id, Workload workload) throws InterruptedException {
-        log.warn("a session's process or container started too late and is being killed session={}", id);
+        log.warn("killing a session's process or container, because it started too late session={}", id);
         signal(workload.handle(), Signal.KILL);
         endsWithin(KILL_PATIENCE, workload.handle());
         clean(id, workload.handle());
@@ -285,7 +285,8 @@ final class SessionStop {
             Files.deleteIfExists(directory);
         } catch (NotDirectoryException e) {
             log.warn(
-                    "a session's socket directory path exists but is not a directory session={} path={}",
+                    "the path of a session's socket directory is occupied by a"
+                            + " file that is not a directory session={} path={}",
                     id,
                     directory);
         } catch (IOException e) {

@@ -129,7 +129,7 @@ final class WarmKeeper implements Troubles, AutoCloseable {
             if (!setback.why().isEmpty())
                 all.add(new Trouble(
                         "warm",
-                        "could not keep warm (pre-started) sessions ready for the app " + app + ": " + setback.why(),
+                        "could not start sessions in advance for the app " + app + ": " + setback.why(),
                         "start a session of the app and check its log; make"
                                 + " sure the app does not write to its own directory"));
         });

@@ -37,7 +37,9 @@ public record NoticeInfo(
         return new Notice(
                 Objects.requireNonNullElse(text, ""),
                 Objects.requireNonNullElse(translations, Map.of()),
-                Kind.of(word).orElseThrow(() -> new IllegalArgumentException("the field kind must be info or warning")),
+                Kind.of(word)
+                        .orElseThrow(
+                                () -> new IllegalArgumentException("the field `kind` must be `info` or `warning`")),
                 Optional.ofNullable(from),
                 Optional.ofNullable(until));
     }

@@ -31,8 +31,8 @@ import picocli.CommandLine.Parameters;
                     + " directories of all nodes. The cluster can stay in use during the backup.",
             "Restore a backup with `carrel restore`, or decrypt the"
                     + " file with the `age` tool (age-encryption.org).",
-            "Run this command on a node, as root or as the user that Carrel runs as. If the"
-                    + " command writes the file but exits with code 5, the backup is usable but"
+            "Run this command on a node, as root or as the user that Carrel runs as. Exit"
+                    + " code 5 after the file has been written means that the backup is usable but"
                     + " incomplete. The missing nodes or parts are listed on standard error."
         },
         footer = {

@@ -21,10 +21,10 @@ import picocli.CommandLine.Parameters;
         name = "forget",
         description = {
             "Remove a node from the cluster, or revoke its access.",
-            "Without options, this command makes all other nodes remove the node from"
-                    + " their node lists. Use the command when a node is permanently gone.",
-            "With --revoke, the other nodes also immediately refuse connections from the removed"
-                    + " node, even if it is still running. If the revoked node has a copy of the cluster"
+            "Use this command when a node is permanently gone. By default, the"
+                    + " other nodes only remove that node from their node lists.",
+            "With --revoke, the removed node can no longer connect to the cluster, even if it is still"
+                    + " running. This takes effect immediately. If the revoked node has a copy of the cluster"
                     + " key, it could rejoin under a new identity. To prevent this, create a new key."
         },
         footer = {
@@ -102,7 +102,7 @@ final class ForgetCommand implements Callable<Integer> {
             environment
                     .err()
                     .println((what.revoke
-                                    ? "Users have lost their sessions on "
+                                    ? "Users have lost their sessions on node "
                                     : "Users have lost access to any sessions still running on node ")
                             + Formatting.clean(node.name())
                             + ". Use --yes to suppress this warning.");

@@ -22,9 +22,9 @@ import picocli.CommandLine.Parameters;
         name = "home",
         description = {
             "Show, move or restore users' home directories.",
-            "Use this command when the nodes do not share home directories. `move` copies a home"
-                    + " directory to another node, verifies the copy, and only then switches the user to that"
-                    + " node.",
+            "Use this command when the nodes do not share home directories."
+                    + " `move` copies a home directory to another node and verifies the"
+                    + " copy. The user's sessions then run on the new node.",
             "If a node has failed, `restore` switches a user to another"
                     + " node that has a replica of their home directory."
         },

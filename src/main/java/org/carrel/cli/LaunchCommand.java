@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
         name = "launch",
         description = {
             "List services, or set the number of replicas of a service.",
-            "New replicas start on the least busy nodes that offer the service. If you"
-                    + " lower the number, replicas are stopped on the busiest nodes first.",
+            "New replicas start on the least busy nodes that offer the service. If you reduce"
+                    + " the number of replicas, Carrel stops those on the busiest nodes first.",
             "Each node restarts its replicas whenever they exit."
                     + " Without arguments, this command lists the services."
         },

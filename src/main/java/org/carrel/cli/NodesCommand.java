@@ -22,9 +22,8 @@ import picocli.CommandLine.Option;
         description = {
             "List the nodes of the cluster.",
             "The list shows the cluster as seen by the node that handles the request.",
-            "For Ansible, use --ansible to print a static inventory. The"
-                    + " options --list and --host provide a dynamic inventory. To use"
-                    + " the dynamic inventory, give Ansible this two-line script:",
+            "Use --ansible to print a static inventory for Ansible. For a dynamic inventory, give"
+                    + " Ansible the following two-line script, which Ansible calls with --list or --host:",
             "  #!/bin/sh",
             "  exec carrel nodes \"$@\""
         },
@@ -54,7 +53,7 @@ final class NodesCommand implements Callable<Integer> {
         @Option(
                 names = "--host",
                 paramLabel = "NODE",
-                description = "Print the Ansible host variables of this node in JSON.")
+                description = "Print the Ansible host variables of NODE in JSON.")
         Optional<String> host = Optional.empty();
     }
 

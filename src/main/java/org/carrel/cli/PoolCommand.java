@@ -93,8 +93,8 @@ final class PoolCommand implements Runnable {
             name = "resize",
             description = {
                 "Change the number of machines in a pool.",
-                "The new size persists across restarts. If you later change the pool's"
-                        + " size in the settings file, that change overrides this command."
+                "The new size persists across restarts. It applies until"
+                        + " you change the pool's size in the settings file."
             },
             footer = {
                 "",
@@ -137,7 +137,8 @@ final class PoolCommand implements Runnable {
 
     @Command(
             name = "drain",
-            description = "Stop assigning a pool's machines to users, and terminate each machine once it is unused.",
+            description = "Stop assigning a pool's machines to users. Each"
+                    + " machine is terminated when it is no longer in use.",
             footer = {"", "Example:", "  carrel pool drain rstudio"})
     static final class Drain extends Change {
         Drain(CommandEnvironment environment) {
@@ -178,7 +179,8 @@ final class PoolCommand implements Runnable {
 
     @Command(
             name = "retire",
-            description = "Stop assigning one machine to users, and terminate it once it is unused.",
+            description = "Stop assigning a specific machine to users. The"
+                    + " machine is terminated when it is no longer in use.",
             footer = {"", "Example:", "  carrel pool retire rstudio 3", "  carrel pool retire rstudio i-0abc --now"})
     static final class Retire extends Change {
         @Parameters(index = "1", paramLabel = "MACHINE", description = "Slot number or instance ID of the machine.")
@@ -222,7 +224,8 @@ final class PoolCommand implements Runnable {
         String said(PoolInfo pool) {
             return now
                     ? "The machine is being terminated."
-                    : "The machine will not be assigned to users again, and will be terminated once it is unused.";
+                    : "The machine will not be assigned to users again. It"
+                            + " will be terminated when it is no longer in use.";
         }
     }
 }

@@ -21,9 +21,9 @@ import picocli.CommandLine.Parameters;
         name = "pools",
         description = {
             "List the pools of cloud instances, or the machines in one pool.",
-            "If you give a pool name, the output also explains the number of warm"
-                    + " machines. A warm machine is running and ready for users. Only"
-                    + " administrators can use this command. To change a pool, use `carrel pool`."
+            "If you give a pool name, the output also explains how many"
+                    + " machines are kept ready for users, and why. Only administrators"
+                    + " can use this command. To change a pool, use `carrel pool`."
         },
         footer = {"", "Example:", "  carrel pools", "  carrel pools rstudio"})
 final class PoolsCommand implements Callable<Integer> {
@@ -68,7 +68,7 @@ final class PoolsCommand implements Callable<Integer> {
             environment
                     .err()
                     .println(Formatting.clean(node)
-                            + " is not responding. The pools that this node manages are not listed.");
+                            + " is not responding. The pools managed by that node are missing from the list.");
     }
 
     private void one(PoolInfo pool) {

@@ -254,7 +254,7 @@ final class PublishedCommand implements Callable<Integer> {
         @Parameters(
                 index = "1..*",
                 paramLabel = "USER",
-                description = "Users whose access to the app you want to change.")
+                description = "Names of the users who should gain or lose access to the app.")
         List<String> users = new ArrayList<>();
 
         @Option(
@@ -303,9 +303,8 @@ final class PublishedCommand implements Callable<Integer> {
             lines.add("Owners:  " + String.join(", ", now.permissions().owners()));
             lines.add("Open to: " + audience(now.permissions()));
             if (now.heldBack())
-                lines.add("Other users cannot open this app until an administrator marks it"
-                        + " as trusted. This is required because apps on this server have"
-                        + " the same web origin (host name and port) as the portal.");
+                lines.add("Other users cannot open this app until an administrator marks it as trusted. The app"
+                        + " must be trusted because it runs under the same host name and port as the portal.");
             return lines;
         }
     }

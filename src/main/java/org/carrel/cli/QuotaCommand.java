@@ -51,15 +51,14 @@ final class QuotaCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "[USER | grant USER +TIME|+SESSIONS | end USER GRANT]",
             arity = "0..4",
-            description = "Give a user name to show that user's quota. Use `grant` to add a temporary quota"
-                    + " increase, or `end` to remove an increase. Without arguments, the command shows your own"
-                    + " quota.")
+            description = "Give a user name to show that user's quota. Use `grant` to increase a quota temporarily,"
+                    + " or `end` to cancel an increase. Without arguments, the command shows your own quota.")
     List<String> words = List.of();
 
     @Option(
             names = "--all",
-            description = "Show all users who have a session or a temporary quota increase."
-                    + " Also show users who have used session time this week.")
+            description = "Show every user who has a session, has a temporary quota"
+                    + " increase, or has used session time this week.")
     boolean all;
 
     @Option(

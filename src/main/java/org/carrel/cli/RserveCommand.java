@@ -78,7 +78,7 @@ final class RserveCommand implements Callable<Integer> {
             environment
                     .err()
                     .println(Formatting.clean(node)
-                            + " is not responding. Connections on this node may be missing from the list.");
+                            + " is not responding. Connections on that node may be missing from the list.");
     }
 
     private static List<String> row(ConnectionInfo one) {
@@ -116,7 +116,9 @@ final class RserveCommand implements Callable<Integer> {
             throw new Failure(Exit.FAILED, "Canceled. The R process was not stopped.");
         ConnectionInfo ended = client.delete(ApiWords.CONNECTIONS + "/" + id, ConnectionInfo.class);
         if (!environment.terminal() && !yes)
-            environment.err().println("Unsaved results in " + which + " are lost. Use --yes to suppress this warning.");
+            environment
+                    .err()
+                    .println("Unsaved results in " + which + " have been lost. Use --yes to suppress this warning.");
         if (server.json) environment.out().println(Json.pretty(ended));
         else environment.out().println("Stopped " + which + ".");
     }

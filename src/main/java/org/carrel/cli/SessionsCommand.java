@@ -186,9 +186,9 @@ final class SessionsCommand implements Callable<Integer> {
         else if (session.successor() != null)
             environment
                     .err()
-                    .println(session.id() + ": this session is reachable again on " + session.node()
-                            + ", and its replacement " + session.successor()
-                            + " is also running. To stop the session that you do not need, run: carrel stop ID");
+                    .println(session.id() + ": this session is reachable again on server " + session.node()
+                            + ". Its replacement, session " + session.successor()
+                            + ", is also running. To stop the session that you do not need, run: carrel stop ID");
     }
 
     private void warn(SessionInfo session, Instant now) {

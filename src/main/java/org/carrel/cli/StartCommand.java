@@ -80,8 +80,8 @@ final class StartCommand implements Callable<Integer> {
     @Option(
             names = "--instead",
             paramLabel = "ID|APP",
-            description = "Stop one of your running sessions before starting the new session. This"
-                    + " can keep you within your session limit. Unsaved work is lost.")
+            description = "Stop one of your running sessions first, so that the new session"
+                    + " fits within your session limit. Unsaved work is lost.")
     Optional<String> instead = Optional.empty();
 
     @Option(
@@ -196,8 +196,8 @@ final class StartCommand implements Callable<Integer> {
                 HomeInfo home = client.get(ApiWords.HOMES + "/" + user, HomeInfo.class);
                 yield HomeCopies.newest(home)
                         .filter(copy -> home.silentSince() != null)
-                        .map(copy -> " A replica of your home directory is on " + copy
-                                + ". To continue with the replica, run: carrel home restore " + Formatting.clean(user))
+                        .map(copy -> " A replica of your home directory is on server " + copy
+                                + ". To use the replica, run: carrel home restore " + Formatting.clean(user))
                         .orElse("");
             }
             default -> "";

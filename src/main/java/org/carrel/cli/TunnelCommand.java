@@ -78,8 +78,9 @@ final class TunnelCommand implements Callable<Integer> {
     @Option(
             names = "--proxy",
             paramLabel = "URL",
-            description = "HTTP proxy, as `http://[user:password@]host:port`, or `none` to connect"
-                    + " directly (default: taken from the variables `https_proxy` and `no_proxy`).")
+            description = "HTTP proxy to use, in the form `http://[user:password@]host:port`."
+                    + " Use `none` to connect directly. By default, the environment"
+                    + " variables `https_proxy` and `no_proxy` select the proxy.")
     Optional<String> proxy = Optional.empty();
 
     TunnelCommand(CommandEnvironment environment) {

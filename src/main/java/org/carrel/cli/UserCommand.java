@@ -209,9 +209,9 @@ final class UserCommand implements Runnable {
             name = "invite",
             description = {
                 "Create a password reset link for a user, or a sign-up link for a class of students.",
-                "With --group, anyone who has the link can create an account in that"
-                        + " group. The option --places sets the maximum number of members.",
-                "With --group and --end, revoke all existing sign-up links for that group."
+                "With --group, anyone who has the link can create an account in"
+                        + " that group. Use --places to limit the size of the group.",
+                "To revoke all existing sign-up links for a group, use --group together with --end."
             },
             footer = {
                 "",

@@ -103,7 +103,7 @@ final class UserImportCommand implements Callable<Integer> {
         if (plan.guessed() != null)
             environment
                     .err()
-                    .println("The file's encoding was guessed to be " + Formatting.clean(plan.guessed())
+                    .println("Carrel guessed that the file's encoding is " + Formatting.clean(plan.guessed())
                             + ". If names look wrong, save the file as \"CSV UTF-8\".");
         List<List<String>> rows = new ArrayList<>();
         for (RosterLine line : plan.items())

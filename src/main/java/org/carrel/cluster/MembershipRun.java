@@ -106,7 +106,7 @@ final class MembershipRun {
     /// One tick. @return whether there is to be another
     boolean goesOn() throws IOException {
         if (pekkoCluster.isOver()) {
-            log.info("this node was removed from the cluster by its peers island={}", island);
+            log.info("the other nodes removed this node from the cluster island={}", island);
             return false;
         }
         peerDiscovery.look();
@@ -199,7 +199,7 @@ final class MembershipRun {
     /// Ends this run; the next finds the other island remembered.
     private void merge(String where, Island theirs) {
         log.info(
-                "found a separate group of cluster nodes; this node will leave its current group"
+                "the cluster is split into separate groups of nodes; this node will leave its group"
                         + " and join the other group island={} other_island={} address={} reachable={}",
                 island,
                 theirs.id(),

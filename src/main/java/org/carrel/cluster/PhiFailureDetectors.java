@@ -39,8 +39,9 @@ final class PhiFailureDetectors implements AutoCloseable {
     static PhiFailureDetectors named(String id) {
         PhiFailureDetectors registry = OPEN.get(id);
         if (registry == null)
-            throw new IllegalStateException("failure detector registry " + id
-                    + " was not found because this node's cluster membership service has stopped");
+            throw new IllegalStateException(
+                    "this node's cluster membership service has stopped, so its failure detector registry " + id
+                            + " no longer exists");
         return registry;
     }
 

@@ -21,11 +21,11 @@ import picocli.CommandLine.Option;
 @Command(
         name = "accounts",
         description = {
-            "List the users whose files need to be transferred to a Linux account."
-                    + " These users' files still belong to uids that Carrel assigned earlier. The"
-                    + " setting `sessions.accounts` now maps the users to Linux accounts.",
-            "With --adopt, transfer the files of these users to their Linux accounts."
-                    + " The sessions of these users must be stopped before the transfer."
+            "List the users whose files must be transferred to a Linux account. This is necessary"
+                    + " when the setting `sessions.accounts` gives a Linux account to a user who already has"
+                    + " files. Until the transfer, those files belong to a uid that Carrel assigned.",
+            "With --adopt, transfer the files of these users to their"
+                    + " Linux accounts. Stop the users' sessions first."
         },
         footer = {"", "Example:", "  sudo carrel accounts", "  sudo carrel accounts --adopt"})
 public final class AccountsCommand implements Callable<Integer> {

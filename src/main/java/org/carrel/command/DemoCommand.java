@@ -116,8 +116,8 @@ public final class DemoCommand implements Callable<Integer> {
             paramLabel = "SECONDS",
             arity = "0..1",
             fallbackValue = "10",
-            description = "Test crash recovery by killing Carrel with SIGKILL at this"
-                    + " interval (default: ${FALLBACK-VALUE} seconds). The demo"
+            description = "Test crash recovery by repeatedly killing Carrel with SIGKILL. The value is"
+                    + " the number of seconds between kills (default: ${FALLBACK-VALUE}). The demo"
                     + " restarts Carrel each time and reports which sessions survived.")
     private @Nullable Integer killUs;
 
@@ -382,7 +382,7 @@ public final class DemoCommand implements Callable<Integer> {
             others.end();
             if (left > 0)
                 System.out.println("carrel: " + left + " sessions are still running after " + FAREWELL.toSeconds()
-                        + " seconds; the next time the demo starts, Carrel will resume managing these sessions");
+                        + " seconds. Carrel will take over these sessions the next time the demo starts");
         }
     }
 }

@@ -43,8 +43,8 @@ final class DemoSurvey {
     record Survived(int sessions, int sessionsKept, int pages, int pagesBack) {
         @Override
         public String toString() {
-            return sessionsKept + " of " + sessions + " sessions survived in the same process · " + pagesBack + " of "
-                    + pages + " open pages reconnected";
+            return sessionsKept + " of " + sessions + " sessions survived without being restarted · " + pagesBack
+                    + " of " + pages + " open pages reconnected";
         }
     }
 

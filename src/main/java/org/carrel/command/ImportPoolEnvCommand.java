@@ -47,7 +47,7 @@ final class ImportPoolEnvCommand implements Callable<Integer> {
         else write(pool, target.toAbsolutePath());
         pool.imported().notes().forEach(System.err::println);
         if (target == null && !pool.boot().isEmpty())
-            System.err.println("The settings refer to the script " + PoolEnv.BOOT
+            System.err.println("The generated settings need the script " + PoolEnv.BOOT
                     + ". Use -o carrel.yaml to write both the settings and the script.");
         if (target != null) System.err.println("Next: " + ImportTarget.checkAndStart(target));
         return 0;

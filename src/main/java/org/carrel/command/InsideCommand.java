@@ -26,8 +26,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "inside",
         description = {
-            "Run the agent on a pool machine. The agent assigns the machine"
-                    + " to a single user and reports which user has the machine.",
+            "Run the Carrel agent on a pool machine. The agent reserves the"
+                    + " machine for one user and reports that user to the pool manager.",
             "This is an internal command, started by the machine's user data script."
         },
         footer = {
@@ -78,8 +78,8 @@ public final class InsideCommand implements Callable<Integer> {
 
     @Option(
             names = "--spot",
-            description = "Watch for EC2 spot interruption notices. After a notice"
-                    + " arrives, the machine will not be assigned to a user.")
+            description = "Watch for EC2 spot interruption notices. A machine that has"
+                    + " received such a notice is no longer assigned to users.")
     private boolean isSpot;
 
     @Option(
@@ -94,7 +94,7 @@ public final class InsideCommand implements Callable<Integer> {
         SlotToken machine = SlotToken.parse(token)
                 .orElseThrow(() -> new ParameterException(
                         spec.commandLine(),
-                        "--token must be the value that the pool substitutes for `{token}`, not \"" + token + "\""));
+                        "invalid --token \"" + token + "\"; use the value that the pool substitutes for `{token}`"));
         InstantSource time = InstantSource.system();
         OwnershipKeeper.Site site = new OwnershipKeeper.Site(
                 machine,

@@ -90,7 +90,7 @@ final class KillUs {
             DemoSurvey.Survived survived = DemoSurvey.compare(before, after);
             tally.add(away, survived);
             System.out.printf(
-                    "%s  killed process %d with -9 · restarted as %d in %.1f s · %s%n",
+                    "%s  killed process %d with -9 · restarted as process %d in %.1f s · %s%n",
                     LocalTime.now().format(CLOCK), demo.pid(), next.pid(), away.toMillis() / 1000.0, survived);
             return next;
         } catch (IOException | StartException | InterruptedException | RuntimeException broken) {

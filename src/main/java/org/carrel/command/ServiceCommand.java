@@ -38,7 +38,7 @@ public final class ServiceCommand implements Runnable {
                 names = "--root",
                 paramLabel = "DIR",
                 defaultValue = "/",
-                description = "Root directory of the system to change (default: ${DEFAULT-VALUE}).")
+                description = "Treat this directory as the root of the file system (default: ${DEFAULT-VALUE}).")
         private Path root = Path.of("/");
 
         @Option(

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "simulate",
         description = "Simulate failures in clusters and machine pools, and report any"
-                + " invariant that is violated. The failures include machine crashes,"
+                + " incorrect behavior of Carrel. The failures include machine crashes,"
                 + " network outages, duplicate requests and cloud provider errors.",
         footer = {"", "Example:", "  carrel simulate --pools 2000 --seeds 0"})
 public final class SimulateCommand implements Callable<Integer> {
@@ -35,8 +35,9 @@ public final class SimulateCommand implements Callable<Integer> {
     @Option(
             names = "--hours",
             defaultValue = "0",
-            description = "Run for this many simulated hours, instead of simulating a fixed number of"
-                    + " clusters and pools. Simulating 500 hours takes about ten minutes on 2 cores.")
+            description = "Keep simulating until this many hours of simulated time have"
+                    + " passed. This replaces the fixed number of clusters and pools."
+                    + " Simulating 500 hours takes about ten minutes on 2 cores.")
     private double hours;
 
     @Option(
@@ -47,8 +48,8 @@ public final class SimulateCommand implements Callable<Integer> {
 
     @Option(
             names = "--table",
-            description = "Print tables that compare strategies for placing sessions, wait times"
-                    + " for services, and strategies for keeping spare machines ready.")
+            description = "Print tables that compare strategies for placing sessions and for"
+                    + " keeping spare machines ready. Also print the wait times for services.")
     private boolean table;
 
     @Override

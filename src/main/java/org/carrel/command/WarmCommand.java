@@ -69,8 +69,8 @@ public final class WarmCommand implements Callable<Integer> {
     @Option(
             names = "--starter",
             paramLabel = "FILE",
-            description = "Create the startup cache for the privileged starter, not for the server."
-                    + " The privileged starter is the helper process that starts sessions.")
+            description = "Create the Java startup cache for the helper process that starts"
+                    + " sessions (the privileged starter), instead of for the server.")
     private @Nullable Path starter;
 
     /// @param commands that this program has besides those of the command line
@@ -145,7 +145,7 @@ public final class WarmCommand implements Callable<Integer> {
                 delete(directory);
             }
         } catch (IOException | InterruptedException | RuntimeException failed) {
-            System.err.println("carrel: the warm-up before the upgrade failed: " + failed);
+            System.err.println("carrel: could not build the Java startup cache before the upgrade: " + failed);
         }
     }
 

@@ -106,8 +106,8 @@ final class AppReader {
     private static final List<String> FRONT_KEYS =
             List.of("allow", "connections", "per-client", "waiting", "wait", "stall", "grace", "tls-port", "client-ca");
     private static final Optional<Duration> VISITORS_IDLE = Optional.of(Duration.ofMinutes(15));
-    private static final String PERSONAL = "cannot be used when a volume contains {user}, because"
-            + " the session would start before its user is known";
+    private static final String PERSONAL = "cannot be used when a volume contains {user}, because the"
+            + " session would start before Carrel knows who the user is";
     private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,127}");
     private static final Pattern SECRET = Pattern.compile("(?i).*(SECRET|PASSWORD|PASSWD|TOKEN|API_?KEY).*");
     private static final Pattern GROUP = Pattern.compile("[A-Za-z0-9_.@-]{1,64}");
@@ -178,13 +178,14 @@ final class AppReader {
         if (section.has("choices") && (service.isPresent() || attachment.isPresent()))
             section.error(
                     "choices",
-                    "cannot be used for a service or for an app with the `rserver` setting,"
-                            + " because these apps do not start a separate process for each user");
+                    "cannot be used for a service or for an app with the `rserver` setting, because"
+                            + " Carrel does not start a separate process for each user of such apps");
         for (String key : List.of("choices", "gpus"))
             if (section.has(key) && !isOnesOwn)
                 section.error(
                         key,
-                        "cannot be used with forked or shared sessions (see the app's `start` and `seats` settings)");
+                        "cannot be used with forked or shared sessions;"
+                                + " check the app's `start` and `seats` settings");
         boolean personal =
                 container.stream().flatMap(box -> box.volumes().stream()).anyMatch(Volume::isPersonal);
         if (personal && launching.warm().isPresent()) section.error("warm", PERSONAL);
@@ -239,7 +240,7 @@ final class AppReader {
             section.warning(
                     "pool",
                     "refers to the pool \"" + SettingsTree.shown(pool.get())
-                            + "\", which is not in this file and must therefore be defined on another node"
+                            + "\", which is not in this file; the pool must be defined on another node"
                             + Suggestion.hint(pool.get(), names));
         MachineApp app = new MachineApp(
                 id,
@@ -332,7 +333,8 @@ final class AppReader {
         if (word.equals("false")) return 0;
         if (!word.matches("[1-9]\\d{0,4}") || Integer.parseInt(word) > Visitors.MOST)
             throw new InvalidValueException(
-                    "must be `true`, `false` or a number of concurrent visitors up to " + Visitors.MOST, word);
+                    "must be `true`, `false` or the number of concurrent visitors to allow, up to " + Visitors.MOST,
+                    word);
         return Integer.parseInt(word);
     }
 
@@ -501,8 +503,8 @@ final class AppReader {
             else if (SECRET.matcher(name).matches())
                 section.warning(
                         "env",
-                        "contains " + name + ", which looks like a secret; environment variables are not"
-                                + " safe for secrets, because they can be read in /proc");
+                        "contains " + name + ", which looks like a secret; environment variables can be"
+                                + " read in /proc, so they are not safe for secrets");
         }
         return environment;
     }

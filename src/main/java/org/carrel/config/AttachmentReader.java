@@ -39,13 +39,13 @@ final class AttachmentReader {
         if (!section.has("secure-cookie-key"))
             section.error(
                     "rserver",
-                    "requires the setting `secure-cookie-key`, which names the key file that"
-                            + " RStudio Server uses to authenticate users. The file is usually"
-                            + " /var/lib/rstudio-server/secure-cookie-key and must be the same on all nodes");
+                    "requires the setting `secure-cookie-key`. Set it to the key file that"
+                            + " RStudio Server uses to authenticate users, usually"
+                            + " /var/lib/rstudio-server/secure-cookie-key. The file must be the same on all nodes");
         if (accounts.filter(AccountRule::isEmpty).isPresent())
             section.error(
                     "rserver",
-                    "requires the setting `accounts`, which maps users to system accounts, such as {ada:"
+                    "requires the setting `accounts`, which maps users to system accounts. Example: {ada:"
                             + " alovelace}. To map every user to the account with the same name, use {\"*\": \"*\"}");
         if (server.isEmpty()
                 || key.isEmpty()

@@ -177,8 +177,8 @@ public final class Check {
             else
                 findings.warning(
                         sourcePosition,
-                        closed.sentence() + "; Carrel also fixes these permissions each time it starts. Until they are"
-                                + " fixed, the running Carrel does not see changes to the users file");
+                        closed.sentence() + "; until these permissions are fixed, Carrel does not see changes to the"
+                                + " users file. Carrel also fixes the permissions each time it starts");
         });
     }
 
@@ -208,8 +208,8 @@ public final class Check {
         findings.warning(
                 sourcePosition,
                 "apps." + app + " is restricted to " + String.join(", ", named)
-                        + ", but nobody in the users file matches. Unless a user from another source (such"
-                        + " as an identity provider) matches, only administrators can start the app");
+                        + ", but nobody in the users file matches. Only administrators can start the app,"
+                        + " unless a matching user comes from another source, such as an identity provider");
     }
 
     /// Its servers may only be away for a while, so nothing here is an error.

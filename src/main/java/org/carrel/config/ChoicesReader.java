@@ -64,8 +64,8 @@ final class ChoicesReader {
         else if (!options.getFirst().audience().equals(Audience.EVERYBODY))
             section.error(
                     "options",
-                    "must start with an option that is available to all users, because the first"
-                            + " option is the default. That option cannot have a `users` or `groups` setting");
+                    "must start with an option that is available to all users, because the first option is"
+                            + " the default. Remove the `users` and `groups` settings from the first option");
         else return Optional.of(new Choice(name, title, options));
         return Optional.empty();
     }

@@ -82,7 +82,7 @@ final class ContainerReader {
         wrong.ifPresent(name -> section.error(
                 "labels",
                 "contains the invalid label \"" + SettingsTree.shown(name)
-                        + "\"; names cannot contain spaces or `=`, values must be a single line, and "
+                        + "\"; label names cannot contain spaces or `=`. Each value must be a single line. "
                         + Container.OUR_LABELS + " is reserved for Carrel"));
         return tooMany || wrong.isPresent() ? Optional.empty() : Optional.of(labels);
     }

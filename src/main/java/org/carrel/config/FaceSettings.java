@@ -60,8 +60,8 @@ public record FaceSettings(Optional<Maat> maat, boolean shinyProxy, Optional<Str
         if (!maat.listen().isLoopback() && maat.from().isEmpty())
             section.error(
                     "listen",
-                    "is reachable from other machines and has no authentication; list the"
-                            + " allowed addresses in the `from` setting, such as from: [192.168.1.0/24]");
+                    "is reachable from other machines and has no authentication; list the allowed"
+                            + " addresses in the `from` setting, for example `from: [192.168.1.0/24]`");
         section.done();
         return maat;
     }

@@ -61,8 +61,8 @@ final class HostClaims {
                     "must be a host name, not the IP address " + host + "; requests to an IP address go to the portal");
         if (portal.contains(host) || host.equals("localhost"))
             throw new IllegalArgumentException(
-                    "cannot be " + host + ", which is the portal's host name, because the service could"
-                            + " then impersonate the portal; choose a different host name");
+                    "cannot be " + host + ", which is the portal's host name. A service with that host name"
+                            + " could impersonate the portal; choose a different host name");
         if (contentDomain
                 .filter(domain -> host.equals(domain) || host.endsWith("." + domain))
                 .isPresent())

@@ -31,7 +31,7 @@ final class LaunchingReader {
     /// @param command of the app
     Launching read(Launching launching, List<String> command) {
         Optional<Warm> warm = section.section("warm").flatMap(this::warm);
-        if (section.has("warm")) fits("warm", "cannot start before their user is known");
+        if (section.has("warm")) fits("warm", "cannot start before Carrel knows who the user is");
         int seats = section.number("seats", 1, Launching.SEATS_MOST, 1);
         if (seats > 1) {
             fits("seats", "cannot be shared between users");

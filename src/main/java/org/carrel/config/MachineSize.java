@@ -14,7 +14,7 @@ import java.util.Locale;
 /// @param gpus        those that NVIDIA's driver has found
 public record MachineSize(String hostName, long memoryBytes, int cores, int gpus) {
     public MachineSize {
-        require(memoryBytes > 0 && cores > 0, "the machine's memory and number of cores must be greater than 0");
+        require(memoryBytes > 0 && cores > 0, "the machine's memory size and core count must both be greater than 0");
         hostName = fit(hostName);
     }
 

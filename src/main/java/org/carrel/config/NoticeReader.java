@@ -39,7 +39,7 @@ final class NoticeReader {
                 section.error(
                         "text",
                         "has an invalid entry for \"" + SettingsTree.shown(each.getKey()) + "\"; the language must be "
-                                + String.join(" or ", PortalReader.languages()) + ", and the text must have 1 to "
+                                + String.join(" or ", PortalReader.languages()) + ". The text must have 1 to "
                                 + Notice.MOST + " characters");
                 fits = false;
             }

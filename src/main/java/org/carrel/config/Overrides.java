@@ -162,7 +162,7 @@ final class Overrides {
             else if (paths.size() > 1)
                 findings.error(
                         SourcePosition.of(name),
-                        "this variable could mean " + String.join(" or ", dotted(paths))
+                        "this environment variable is ambiguous: it could mean " + String.join(" or ", dotted(paths))
                                 + "; set the value in the settings file, or with the option --"
                                 + dotted(paths).getFirst());
             else over = over.with(paths.getFirst(), value(environment.getOrDefault(name, ""), name));

@@ -133,8 +133,8 @@ public final class PoolEnv {
         yaml.value("listen", "127.0.0.1:" + port.get());
         note(
                 "PORT",
-                "is now reachable only from this machine, although the old proxy accepted plain HTTP from"
-                        + " any machine. For remote access, set up `tls` or a reverse proxy (`trusted-proxies`)");
+                "is now reachable only from this machine. The old proxy accepted plain HTTP from any"
+                        + " machine. For remote access, set up `tls` or a reverse proxy (`trusted-proxies`)");
     }
 
     private void web(YamlText yaml) {
@@ -153,8 +153,8 @@ public final class PoolEnv {
     private void warm(YamlText yaml) {
         Optional<String> minFree = number("MIN_FREE_INSTANCES", 1000).filter(number -> !number.equals("0"));
         if (minFree.isEmpty()) return;
-        yaml.comment("To keep machines ready, install Carrel (in"
-                + " /opt/carrel) and JDK 25 in the image, then uncomment:");
+        yaml.comment("To keep machines ready, install JDK 25 and Carrel (in"
+                + " /opt/carrel) in the machine image. Then uncomment these lines:");
         yaml.comment("agent: " + USUAL_AGENT);
         yaml.comment("min-free: " + minFree.get());
         note(

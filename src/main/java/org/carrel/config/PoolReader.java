@@ -81,9 +81,9 @@ final class PoolReader {
             if (agent.isEmpty() && (key.equals("stopped") ? stopped : minFree) > 0)
                 section.error(
                         key,
-                        "requires the Carrel agent, which assigns each machine to a single"
-                                + " user; set `agent: 8786` and use an image with Carrel in /opt/carrel."
-                                + " Without the agent, machines can only be launched on demand");
+                        "requires the Carrel agent, which assigns each machine to a single user."
+                                + " Without the agent, machines can only be launched on demand. To use the"
+                                + " agent, set `agent: 8786` and use an image with Carrel in /opt/carrel");
         if (minFree > max)
             section.error("min-free", "must be at most the value of `max` (" + max + "), not " + minFree);
         for (String key : List.of("image", "type"))
@@ -160,8 +160,8 @@ final class PoolReader {
                 section.error(
                         "tags",
                         "contains the invalid tag \"" + SettingsTree.shown(key)
-                                + "\"; names can have up to 128 characters and cannot start with"
-                                + " `aws:` or `carrel:`, and values can have up to 256 characters");
+                                + "\"; tag names can have up to 128 characters and cannot start with"
+                                + " `aws:` or `carrel:`. Tag values can have up to 256 characters");
         });
         return tags;
     }

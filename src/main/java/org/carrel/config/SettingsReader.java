@@ -158,8 +158,8 @@ final class SettingsReader {
         if (run.toString().length() > RUN_PATH_MOST)
             top.error(
                     "run-directory",
-                    "must have at most " + RUN_PATH_MOST + " characters, because the directory contains Unix sockets,"
-                            + " whose paths are limited in length. This path has "
+                    "must have at most " + RUN_PATH_MOST + " characters, because Linux limits the path length of"
+                            + " the sockets in this directory. This path has "
                             + run.toString().length() + " characters: " + run);
         return run;
     }
@@ -188,8 +188,8 @@ final class SettingsReader {
             homes.error(
                     "shared",
                     "refers to a directory that does not exist: " + shared.get()
-                            + "; mount the network file system first, or remove this"
-                            + " setting to store home directories on each node");
+                            + "; mount the network file system first. To store home"
+                            + " directories on each node instead, remove this setting");
         return shared;
     }
 

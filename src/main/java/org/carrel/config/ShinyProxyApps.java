@@ -24,7 +24,7 @@ final class ShinyProxyApps {
     static final String ADMIN = Audience.ADMINISTRATORS;
 
     private static final String NO_ADMINS = "admin-group";
-    static final String GROUP = "a group of this user was not imported: group names must"
+    static final String GROUP = "one of this user's groups was not imported: group names must"
             + " have 1 to 64 characters (letters, digits and _ . @ -)";
     static final String HEARTBEAT =
             "heartbeat-timeout was not imported: a session keeps running after the user closes all of"
@@ -60,7 +60,7 @@ final class ShinyProxyApps {
             Map.entry("favicon-path", NOT_NEEDED),
             Map.entry(
                     "websocket-reconnection-mode",
-                    "is not supported for container apps; for browsers to reconnect automatically,"
+                    "is not supported for container apps. To let browsers reconnect automatically,"
                             + " define the app with `kind: shiny` and a `path` instead of an image"),
             Map.entry("template-properties", "is not supported"),
             Map.entry(
@@ -257,9 +257,8 @@ final class ShinyProxyApps {
             notes.add(
                     target,
                     "`target-path` was not imported: the app receives request paths that start at /. The"
-                            + " public prefix is sent in the X-Forwarded-Prefix header. Some apps, such as Jupyter, do"
-                            + " not support this header. They need a separate host name for each session"
-                            + " (sessions.domain)");
+                            + " public prefix is sent in the X-Forwarded-Prefix header. If the app does not support this"
+                            + " header (Jupyter does not), set sessions.domain to give each session its own host name");
         return volumes.stream().anyMatch(volume -> volume.contains("{user}"));
     }
 
@@ -275,8 +274,9 @@ final class ShinyProxyApps {
             else if (!Container.isLabel(name, text) || labels.size() == Container.LABELS_MOST)
                 notes.add(
                         value.where(),
-                        "the label " + SettingsTree.shown(name) + " was not imported: an app can have at most "
-                                + Container.LABELS_MOST + " labels, and label names cannot contain spaces");
+                        "the label " + SettingsTree.shown(name) + " was not imported: either the app has more than "
+                                + Container.LABELS_MOST
+                                + " labels or this label is invalid. Label names cannot contain spaces");
             else labels.put(name, text);
         });
         return labels;
@@ -291,7 +291,7 @@ final class ShinyProxyApps {
                 notes.add(
                         text.where(),
                         "this volume was not imported: its source must be a directory on"
-                                + " the host, and the only supported placeholder is `{user}`");
+                                + " the host. The only supported placeholder is `{user}`");
             if (isVolume(volume) && volume.contains("{user}"))
                 notes.add(
                         text.where(),
@@ -359,9 +359,9 @@ final class ShinyProxyApps {
         if (usual.anybody())
             notes.add(
                     limited.get(),
-                    "this access rule could not work in ShinyProxy, because authentication was turned off."
-                            + " ShinyProxy 3.1 and earlier let everyone use the app, and later versions let no one use"
-                            + " it. Carrel enforces the rule; to open the app to everyone, set visitors: true");
+                    "this access rule did not work in ShinyProxy, because authentication was turned off. In"
+                            + " that case, ShinyProxy 3.1 and earlier allow everyone to use the app, and later versions"
+                            + " allow no one. Carrel enforces the rule. To open the app to everyone, set visitors: true");
         if (users.isEmpty() && named.isEmpty()) {
             yaml.list("groups", List.of(ADMIN));
             notes.add(
@@ -437,9 +437,9 @@ final class ShinyProxyApps {
         if (most.isEmpty())
             notes.add(
                     limitAt,
-                    "this app has no memory limit, as in ShinyProxy, so one session can"
-                            + " use all available memory; set a limit such as memory-limit: 4G, so"
-                            + " that Carrel stops only the session that uses too much");
+                    "this app has no memory limit, as in ShinyProxy, so one session can use"
+                            + " all available memory. To prevent this, set a limit such as memory-limit:"
+                            + " 4G. Carrel then stops only the session that exceeds the limit");
         spec.text("container-cpu-request").flatMap(ShinyProxyApps::cores).ifPresent(share -> yaml.value("cpu", share));
         spec.text("container-cpu-limit")
                 .flatMap(ShinyProxyApps::cores)

@@ -224,8 +224,8 @@ public final class ShinyProxyFile {
                             + " from this machine. For remote access, set listen: 0.0.0.0:8080. Also add one of"
                             + " these settings: tls, trusted-proxies (for a reverse proxy) or insecure: true");
         yaml.comment("hosts: [shiny.example.org]     <- the host name that users enter in their browser");
-        yaml.comment("All apps share the portal's host name, as before. For"
-                + " a safer setup, see docs/guide/security.md.");
+        yaml.comment("All apps still use the same host name as the portal."
+                + " For a safer setup, see docs/guide/security.md.");
         yaml.map("sessions", Map.of("domain", "none"));
     }
 
@@ -257,9 +257,10 @@ public final class ShinyProxyFile {
         if (signIn.equals(BY_NOBODY))
             notes.add(
                     signInAt,
-                    "ShinyProxy did not require sign-in, so apps without access rules stay open to anonymous"
-                            + " visitors. By default, Carrel allows 100 visitors at a time and 10 per IP address (see"
-                            + " the `limits` settings). Administrators sign in with an account in the users file");
+                    "ShinyProxy did not require sign-in, so apps without access rules stay"
+                            + " open to anonymous visitors. By default, Carrel allows 100 visitors at a"
+                            + " time, with at most 10 from one IP address (see the `limits` settings)."
+                            + " Administrators sign in with an account in the users file");
         else if (!signIn.equals(BY_FILE) && !byProvider) notes.add(signInAt, "authentication " + OTHER_SIGN_IN);
         SourcePosition heartbeat = proxy.where("heartbeat-timeout");
         Optional<String> timeout = proxy.text("heartbeat-timeout");
@@ -287,8 +288,8 @@ public final class ShinyProxyFile {
                 notes.add(
                         users,
                         "the users list was not imported, because ShinyProxy"
-                                + " ignored the list when set to authentication: " + SettingsTree.shown(signIn)
-                                + "; add any users that you still need in Carrel");
+                                + " ignores the list when the file sets authentication: " + SettingsTree.shown(signIn)
+                                + "; if you still need these users, add them in Carrel");
             return people;
         }
         for (SpringSection user : proxy.sections("users")) {
@@ -313,7 +314,7 @@ public final class ShinyProxyFile {
                 notes.add(
                         where,
                         "this user was not imported: an earlier entry has the same name"
-                                + " (ignoring case), so ShinyProxy also ignored this entry");
+                                + " (ignoring case). ShinyProxy ignored this duplicate too");
             else people.add(new Person(new UserId(name), password.get(), groups));
             user.rest(Map.of(), "was not imported");
         }

@@ -80,8 +80,8 @@ final class ShinyServerAdvice {
             Map.entry("python", "was not imported: specify the Python interpreter in the app's `command` setting"),
             Map.entry(
                     "utilization_scheduler",
-                    "was imported, but its load factor was ignored: a new R process starts"
-                            + " only when all running R processes have reached their user limit"),
+                    "was imported, but its load factor was ignored. Carrel starts a new R"
+                            + " process only when all running R processes have reached their user limit"),
             Map.entry(
                     "ssl",
                     "was not imported: set `tls: {certificate: FILE, key:"

@@ -102,7 +102,7 @@ final class ShinyServerApps {
         note(
                 said,
                 (site.apps().isEmpty() ? root + " contains no apps yet; apps" : "apps")
-                        + " that you later add to this `site_dir` must also be listed in the `apps`"
+                        + " that you add to this `site_dir` in the future must also be listed in the `apps`"
                         + " section. To serve static files such as index.html, use a reverse proxy");
         for (Path app : site.apps()) {
             String below = root.relativize(app).toString();

@@ -112,8 +112,8 @@ public final class ShinyServerFile {
         if (hosts.isEmpty())
             yaml.comment("hosts: [shiny.example.org]     <- the host name that users enter in their browser");
         else yaml.list("hosts", hosts);
-        yaml.comment("All apps share the portal's host name, as before. For"
-                + " a safer setup, see docs/guide/security.md.");
+        yaml.comment("All apps still use the same host name as the portal."
+                + " For a safer setup, see docs/guide/security.md.");
         yaml.map("sessions", Map.of("domain", "none"));
         yaml.comment("Maximum number of concurrent anonymous visitors, in total and per IP address.");
         yaml.open("limits");

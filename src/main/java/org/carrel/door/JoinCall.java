@@ -29,7 +29,7 @@ public final class JoinCall {
     /// @return name of the cluster it is a node of now
     /// @throws IOException when none answers, or the token is refused; the message says what to do
     public static ClusterName join(Newcomer newcomer, Path keyDirectory) throws IOException {
-        IOException last = new IOException("the token contains no node address");
+        IOException last = new IOException("the join token contains no node address");
         for (String door : newcomer.token().doors()) {
             JoinWords.Joined answer;
             try {
@@ -102,8 +102,7 @@ public final class JoinCall {
         boolean shaken = why instanceof SSLHandshakeException;
         return door
                 + (shaken
-                        ? " did not accept this machine's invitation, or"
-                                + " belongs to a different cluster than the token ("
+                        ? " did not accept this machine's join token, or the token is for a different cluster ("
                         : " could not be reached (")
                 + clean(String.valueOf(why.getMessage()))
                 + (shaken

@@ -62,11 +62,11 @@ public final class Reach implements AutoCloseable {
             case Carrier.Near(Endpoint endpoint) -> near(endpoint, open, owner, client, handler);
             case Carrier.Rented _ ->
                 loop.newFailedFuture(
-                        new IOException("connections to a service's TCP port cannot be forwarded to pool machines"));
+                        new IOException("a connection to a service's TCP port cannot be forwarded to a pool machine"));
             case Carrier.Far(SocketAddress door, AccessRequest accessRequest) ->
                 far.map(it -> it.open(door, Preface.of(accessRequest).of(client), patience, handler))
-                        .orElseGet(() -> loop.newFailedFuture(
-                                new IOException("the session runs on another node, but this node has no cluster key")));
+                        .orElseGet(() -> loop.newFailedFuture(new IOException(
+                                "cannot reach the session on another node, because this node has no cluster key")));
         };
     }
 

@@ -52,8 +52,11 @@ public final class ReachabilityLog {
             peer.warned = false;
             peer.grace = peer.reached ? RECONNECT_GRACE : START_GRACE;
             if (peer.reached)
-                log.info("lost contact with peer, retrying door={} cause=\"{}\"", door, cause.getMessage());
-            else log.info("waiting for peer to start door={} cause=\"{}\"", door, cause.getMessage());
+                log.info(
+                        "lost contact with a peer and will keep retrying door={} cause=\"{}\"",
+                        door,
+                        cause.getMessage());
+            else log.info("waiting for a peer that has not started yet door={} cause=\"{}\"", door, cause.getMessage());
         }
         peer.failing.add(feed);
         Duration lasted = Duration.ofNanos(now - peer.since);

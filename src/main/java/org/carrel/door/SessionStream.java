@@ -207,7 +207,8 @@ final class SessionStream extends ChannelInboundHandlerAdapter {
                     @Override
                     public void foreign(String who) {
                         log.warn(
-                                "refused to connect to a session socket that belongs to another user session={} peer=\"{}\"",
+                                "refused to connect to a session's socket because"
+                                        + " another user owns the socket session={} peer=\"{}\"",
                                 preface.session(),
                                 who);
                         refuse(context, Status.FOREIGN, Turned.WORKLOAD);

@@ -8,7 +8,7 @@ public enum Status {
     NOT_YET(1, "the session is not ready yet"),
     GONE(2, "the session has ended"),
     /// no such session, or not this user's
-    ABSENT(3, "the session was not found for this user"),
+    ABSENT(3, "this user has no such session"),
     BAD(4, "the stream header is invalid"),
     /// the workload accepts no connection
     SILENT(5, "the session is not accepting connections"),
@@ -18,7 +18,7 @@ public enum Status {
     BROKEN(8, "internal error on the session's node"),
     ROLE(9, "this node's certificate does not grant the gateway role"),
     /// to word that was left
-    ROOM(10, "the service may have free capacity now");
+    ROOM(10, "the service may now be able to accept another connection");
 
     private final int code;
     private final String sentence;

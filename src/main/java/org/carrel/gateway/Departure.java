@@ -112,8 +112,8 @@ public final class Departure {
             return true;
         } catch (IOException full) {
             log.warn(
-                    "could not hand over a connection to the new Carrel process; the old process"
-                            + " keeps serving the connection until the connection is closed cause=\"{}\"",
+                    "could not hand over a connection to the new Carrel process; the"
+                            + " old process will keep serving that connection cause=\"{}\"",
                     full.getMessage());
             return false;
         }

@@ -89,8 +89,8 @@ final class ReceivedConnections {
                 open.lease().close();
             } else
                 log.info(
-                        "closed a connection taken over from the old Carrel process: the user no"
-                                + " longer has access session={} user={} authenticated={} verdict={}",
+                        "closed a connection after a hot restart, because the user no longer"
+                                + " has access session={} user={} authenticated={} verdict={}",
                         holder.sessionId(),
                         holder.principal().user(),
                         known.isPresent(),

@@ -52,8 +52,7 @@ final class TunnelRouter {
                         client,
                         request,
                         404,
-                        "the service does not exist, or its settings do not"
-                                + " give access to you or any of your groups");
+                        "the service does not exist, or neither you nor any of your groups has access to it");
             case Tunnels.Answer.Open(Tunnels.Entrance entrance) -> enter(client, request, known, entrance);
         };
     }
@@ -67,8 +66,8 @@ final class TunnelRouter {
         if (head.isEmpty())
             return new Decision.Reply(text(
                             426,
-                            "you have access to this service, but the service accepts only WebSocket"
-                                    + " connections; run `carrel tunnel` to make the service available on a local port")
+                            "you have access to this service, but it accepts only WebSocket"
+                                    + " connections. To connect through a local port, run `carrel tunnel`")
                     .with("Upgrade", "websocket"));
         int port = ((InetSocketAddress) client.channel.remoteAddress()).getPort();
         Caller caller = new Caller(

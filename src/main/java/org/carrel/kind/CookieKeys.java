@@ -111,8 +111,8 @@ public final class CookieKeys {
             throw new IOException("file not found: " + path, gone);
         } catch (AccessDeniedException denied) {
             throw new IOException(
-                    path + " is not readable by Carrel; start Carrel as root, and restart it whenever the"
-                            + " key changes (Carrel reads the key before it drops root privileges)",
+                    path + " is not readable by Carrel. Carrel reads this key only at startup, before dropping root"
+                            + " privileges; start Carrel as root, and restart Carrel whenever the key changes",
                     denied);
         }
     }

@@ -215,10 +215,9 @@ public final class RStudioDriver implements KindDriver {
 
     private Optional<String> launchObstacle(App app) {
         if (apart)
-            return Optional.of("Carrel cannot start a separate RStudio Server for each session. RStudio"
-                    + " Server requires system accounts, but sessions on this node run with"
-                    + " uids that Carrel assigns. To use the system's RStudio Server instead,"
-                    + " set rserver, secure-cookie-key and accounts for the app");
+            return Optional.of("Carrel cannot start a separate RStudio Server for each session. RStudio Server requires"
+                    + " system accounts, but the sessions on this node run without system accounts. To use the"
+                    + " system's RStudio Server instead, set rserver, secure-cookie-key and accounts for the app");
         String named = app.command().isEmpty() ? "" : app.command().getFirst();
         boolean there = named.isEmpty() ? program().isPresent() : Files.isExecutable(Path.of(named));
         return there

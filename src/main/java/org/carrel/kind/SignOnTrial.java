@@ -43,7 +43,7 @@ final class SignOnTrial {
             SocketHttp.Reply events = ask(server, "POST", "/events/get_events", headers, question, AT_ONCE);
             return events.status() == 200 && UNAUTHORIZED.matcher(events.body()).find()
                     ? Optional.of("RStudio Server rejected the account " + account
-                            + "; the account must exist on this node, and its uid and groups must satisfy"
+                            + ". Check that the account exists on this node. Also check that its uid and groups satisfy"
                             + " `auth-minimum-user-id` and `auth-required-user-group` in /etc/rstudio/rserver.conf")
                     : Optional.empty();
         } catch (SocketTimeoutException handedOn) {

@@ -167,7 +167,7 @@ public final class EngineGate {
         require(!wanted.contains("..") && !wanted.contains("//"), "the request path must not contain \"..\" or \"//\"");
         require(
                 MAY_PASS.stream().anyMatch(may -> may.matcher(wanted).matches()),
-                "sessions are not allowed to make the request " + wanted);
+                "sessions are not allowed to make this container engine request: " + wanted);
         Optional<String> login =
                 lines.stream().filter(line -> LOGIN.matcher(line).matches()).findFirst();
         return head(wanted + " HTTP/1.1", "Content-Length: 0", login.orElse("Accept: */*"));
@@ -211,7 +211,7 @@ public final class EngineGate {
             require(
                     !mayReplace(user, inner, above),
                     "the session's user could replace " + inner + "; make root the owner of the parent directory "
-                            + above + ", and remove write permission on that directory for everyone else");
+                            + above + ", and allow only root to write to that directory");
             inner = above;
         }
     }

@@ -81,8 +81,8 @@ public final class Errands {
         Map<String, String> open = new HashMap<>(environment);
         open.keySet().retainAll(PROXIES);
         if (open.values().removeIf(value -> value.contains("@")))
-            log.warn("app files are downloaded without the HTTP proxy because the proxy URL contains a"
-                    + " password next=\"set a proxy without a password in the app's env setting\"");
+            log.warn("Carrel does not use the HTTP proxy to download app files, because the proxy URL contains"
+                    + " a password next=\"in the app's env setting, set a proxy URL that has no password\"");
         return open;
     }
 

@@ -113,7 +113,7 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
             return waits(Books.why(away));
         } catch (RuntimeException broken) {
             // the next attempt comes all the same
-            if (trouble.isEmpty()) log.error("could not copy the ledger to its database", broken);
+            if (trouble.isEmpty()) log.error("could not copy usage records to the ledger database", broken);
             return waits(Books.why(broken));
         }
     }
@@ -143,7 +143,9 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
                 long mark = Math.min(copied, mark(to, file));
                 if (mark < copied) {
                     behind = Versions.countAfter(from, mark);
-                    log.info("the ledger database is missing rows; copying them again from this node rows={}", behind);
+                    log.info(
+                            "some rows are missing from the ledger database; copying them again from this node rows={}",
+                            behind);
                 }
                 long newest = Versions.newest(from);
                 to.setAutoCommit(false);

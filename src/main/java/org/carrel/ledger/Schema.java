@@ -73,8 +73,10 @@ final class Schema {
             statement.execute("create table if not exists ledger_schema (version integer not null)");
             int present = version(statement);
             if (present > newest())
-                throw new SQLException("the ledger was created by a newer version of Carrel (schema version " + present
-                        + ", but this version supports up to " + newest() + "); upgrade Carrel on this node");
+                throw new SQLException(
+                        "the ledger was created by a newer version of Carrel (the ledger has schema version " + present
+                                + ", but this Carrel supports only versions up to " + newest()
+                                + "); upgrade Carrel on this node");
             if (present == newest()) return;
             for (List<String> step : STEPS.subList(present, newest())) for (String sql : step) statement.execute(sql);
             statement.execute("delete from ledger_schema");

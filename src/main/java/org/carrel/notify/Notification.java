@@ -20,9 +20,10 @@ public record Notification(String text, String event, String node) {
             case NodeAlarm.News.Silent(var node, var since, var sessions) ->
                 new Notification(
                         "Carrel: " + node + " has not responded since " + since.truncatedTo(ChronoUnit.SECONDS)
-                                + ". Sessions on this node: " + sessions
-                                + ". The users of these sessions can start new sessions on another node. If the"
-                                + " node is permanently gone, remove it from the cluster: carrel forget " + node,
+                                + ". Sessions on that node: " + sessions
+                                + ". The affected users can start new sessions on another node. If the"
+                                + " unresponsive node is permanently gone, remove it from the cluster: carrel forget "
+                                + node,
                         SILENT,
                         node.value());
             case NodeAlarm.News.Back(var node, var after) ->

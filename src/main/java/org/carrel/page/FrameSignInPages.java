@@ -67,7 +67,7 @@ final class FrameSignInPages {
                     head,
                     403,
                     "not-meant",
-                    "this sign-in request is accepted only from a frame in which this portal is embedded");
+                    "this sign-in request is accepted only when the portal is embedded in another page");
         String grant = FormFields.read(request).map(it -> it.field("grant")).orElse("");
         String start = "/app/" + app.get().id();
         DeepLink landing = means.landing(head);

@@ -84,7 +84,7 @@ final class OriginHandoverPages {
             case Origin.OfService(var app) -> "service=" + app + "&host=" + head.host();
             case Origin.OfPortal _, Origin.BelowPortal _ ->
                 throw new IllegalArgumentException(
-                        "a user's sign-in can only be passed on to a session or a service, not to the portal");
+                        "a sign-in can be forwarded only to a session or a service, not to the portal");
         };
     }
 
@@ -263,7 +263,7 @@ final class OriginHandoverPages {
 
     private Answer unreached(Request request, SessionId session, IOException silent, String web) {
         LOG.warn(
-                "could not pass the user's sign-in on to the app session session={} cause=\"{}\"",
+                "could not forward the user's sign-in to the session session={} cause=\"{}\"",
                 session,
                 silent.getMessage());
         Optional<Session> own = request.principal().flatMap(who -> means.own(session, who));

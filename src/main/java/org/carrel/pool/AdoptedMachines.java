@@ -97,7 +97,10 @@ final class AdoptedMachines {
 
     private void end(SlotToken token, String why) throws IOException {
         log.info(
-                "terminated a machine that Carrel took over from the previous service token={} why=\"{}\"", token, why);
+                "terminated a machine that Carrel had taken over from"
+                        + " the previous pool service token={} why=\"{}\"",
+                token,
+                why);
         engine.terminate(token);
     }
 

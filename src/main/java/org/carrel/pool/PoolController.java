@@ -205,7 +205,8 @@ final class PoolController implements AutoCloseable {
         if (isBeginning) return;
         isBeginning = true;
         log.info(
-                "detected a second, newer manager for this pool; both managers will keep running pool={} epoch={}",
+                "another, newer pool manager is also managing this pool;"
+                        + " both managers will keep running pool={} epoch={}",
                 name(),
                 epoch);
         begin(() -> {

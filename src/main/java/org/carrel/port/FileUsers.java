@@ -11,7 +11,7 @@ public record FileUsers(String digest, SortedMap<String, String> users) {
     public static final int MOST = 10_000;
 
     public FileUsers {
-        Require.require(users.size() <= MOST, "too many users to send in one message");
+        Require.require(users.size() <= MOST, "the list of users is too long to send to another node");
         users = new TreeMap<>(users);
     }
 }

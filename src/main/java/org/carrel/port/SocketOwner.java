@@ -74,7 +74,7 @@ public record SocketOwner(int uid, UserPrincipal user) {
         UserPrincipal peer =
                 connected.getOption(ExtendedSocketOptions.SO_PEERCRED).user();
         if (!peer.equals(owner.get().user()))
-            throw new ForeignSocketException("the socket belongs to another user (" + peer.getName() + " instead of "
-                    + owner.get().user().getName() + ")");
+            throw new ForeignSocketException("the socket belongs to another user (owner: " + peer.getName()
+                    + ", expected owner: " + owner.get().user().getName() + ")");
     }
 }

@@ -278,7 +278,7 @@ final class ClusterSide implements AutoCloseable {
             log.warn(
                     "this disk appears to be a copy of another node's disk. Carrel moved the copied usage"
                             + " ledger to a separate directory to avoid counting the same usage twice. If the disk"
-                            + " is not a copy and was only moved here, stop Carrel and move the ledger files back to"
+                            + " was moved here rather than copied, stop Carrel and move the ledger files back to"
                             + " their original directory. current_directory={} original_directory={}",
                     aside,
                     ledger);
@@ -370,8 +370,7 @@ final class ClusterSide implements AutoCloseable {
         for (DoorCounts.Turned why : DoorCounts.Turned.values())
             metrics.counter(
                     "carrel_door_turned_away",
-                    "Connections from other nodes that were rejected at the"
-                            + " peer port (includes connections to sessions)",
+                    "Connections from other nodes that this node rejected, including connections to sessions",
                     Map.of("why", why.word()),
                     () -> counts.turned(why));
         for (PeerRefusals.Cause cause : PeerRefusals.Cause.values())

@@ -27,7 +27,7 @@ final class FrontGauges {
 
     static void bind(Metrics metrics, ChildKeeper children) {
         String name = "carrel_front_computations_ended";
-        String help = "R processes that this node terminated (each process served one client connection)";
+        String help = "R processes that this node terminated while they were serving a client connection";
         metrics.counter(name, help, Map.of("reason", "client-gone"), children::ended);
         metrics.counter(name, help, Map.of("reason", "by-hand"), children::endedByHand);
     }
@@ -57,7 +57,7 @@ final class FrontGauges {
         counts.timedBy(
                 metrics.times(
                         "carrel_front_wait",
-                        "Time from when a client connects until the client is assigned to a service replica",
+                        "Time that a client waits after connecting until it is assigned to a service replica",
                         of,
                         TIMES),
                 metrics.times("carrel_front_answer", "Time from a request to the start of its response", of, TIMES));

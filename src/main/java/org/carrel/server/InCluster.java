@@ -82,7 +82,7 @@ final class InCluster implements Members, AutoCloseable {
                 () -> membership.isMember() ? 1 : 0);
         metrics.counter(
                 "carrel_cluster_candidates_passed_over",
-                "Discovered peers that were ignored because the list of peer candidates was full",
+                "Discovered nodes that were ignored because too many nodes had already been discovered",
                 Map.of(),
                 membership::passedOver);
     }

@@ -164,8 +164,9 @@ public final class Launchers implements AutoCloseable {
             throw new IOException(
                     file + " must be readable by Carrel's group " + account.gid()
                             + ", but the file's permissions could not be changed (" + fixed.getReason()
-                            + "). If the file is mounted read-only, change the original file. Either run `chgrp "
-                            + account.gid() + "` and `chmod g+r` on it, or run `chmod o+r` on it",
+                            + "). If the file is mounted read-only, change the"
+                            + " permissions of the original file. Either run `chgrp " + account.gid()
+                            + "` and `chmod g+r` on it, or run `chmod o+r` on it",
                     fixed);
         }
     }

@@ -95,7 +95,7 @@ final class MaatPort implements AutoCloseable {
         face.asked()
                 .forEach((word, count) -> metrics.counter(
                         "carrel.maat.requests",
-                        "Requests from a load balancer to place a user on this node, grouped by response",
+                        "Requests in which a load balancer asked this node to accept a user, grouped by response",
                         Map.of("answer", word),
                         count::sum));
         metrics.counter(
@@ -110,8 +110,7 @@ final class MaatPort implements AutoCloseable {
                 face::hasty);
         metrics.gauge(
                 "carrel.maat.waiting",
-                "Users who were sent to this node by a load balancer and"
-                        + " are still waiting for their process to start",
+                "Users whom a load balancer sent to this node and whose process has not started yet",
                 Map.of(),
                 face::waiting);
     }

@@ -90,7 +90,8 @@ final class PoolSide implements Pools, AutoCloseable {
             if (managed.contains(pool)) continue;
             Trouble trouble = new Trouble(
                     "pools",
-                    "this node cannot manage the pool " + pool.name() + " because it does not have the gateway role",
+                    "this node cannot manage the pool " + pool.name()
+                            + " because the node does not have the gateway role",
                     "remove the pool from this node's settings, or join"
                             + " the node to the cluster again as a gateway");
             log.warn("{}; {}", trouble.what(), trouble.next());
@@ -111,8 +112,8 @@ final class PoolSide implements Pools, AutoCloseable {
         byte[] seed = Files.readAllBytes(file);
         if (seed.length != OrderKey.SEED_BYTES)
             throw new IOException(
-                    file + " is damaged. This file holds the only key that can access the running pool machines."
-                            + " Restore the file from a backup, or delete the file and terminate those machines");
+                    file + " is damaged. Without the key in this file, Carrel cannot access the running pool"
+                            + " machines. Restore the file from a backup, or delete the file and terminate those machines");
         return seed;
     }
 

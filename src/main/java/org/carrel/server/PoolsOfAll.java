@@ -61,9 +61,10 @@ final class PoolsOfAll implements Pools {
         over.removeIf(key -> !key.startsWith(MANAGES) || now.containsKey(key));
         for (String key : over)
             log.warn(
-                    "this node no longer manages a pool. Unless another node manages the pool, its machines"
-                            + " keep running and incur costs. To stop the machines, add the pool to the settings again"
-                            + " and drain it. Remove the pool only after all of its machines have stopped. pool={}",
+                    "a pool is no longer managed by this node. Unless another node manages"
+                            + " the pool, the pool's machines keep running and incur costs. To stop the"
+                            + " machines, add the pool to the settings again and drain it. Remove the"
+                            + " pool only after all of its machines have stopped. pool={}",
                     key.substring(MANAGES.length()));
         if (!now.isEmpty() || !over.isEmpty()) own.change(new Metadata.Change(now, over));
     }

@@ -261,8 +261,8 @@ public final class Server implements AutoCloseable {
             metrics.counter("carrel.audit.entries", "Entries written to the audit log", Map.of(), audit::written);
             metrics.counter(
                     "carrel.audit.lost",
-                    "Audit entries that could not be written to the audit"
-                            + " log and went to Carrel's main log instead",
+                    "Audit entries that were written to Carrel's main log"
+                            + " because the audit log could not be written",
                     Map.of(),
                     audit::lost);
 
@@ -622,7 +622,7 @@ public final class Server implements AutoCloseable {
                 () -> opened.ends().getEpochSecond());
         metrics.gauge(
                 "carrel_certificate_faults",
-                "1 if the TLS certificate is about to expire, or if changed certificate files cannot be loaded",
+                "1 if the TLS certificate expires soon or a new" + " certificate could not be loaded, otherwise 0",
                 Map.of(),
                 () -> opened.problem().isPresent() ? 1 : 0);
         return Optional.of(opened);

@@ -56,7 +56,7 @@ public final class StartupChecks {
             PamService.of(pam)
                     .absence()
                     .ifPresent(why -> log.warn(
-                            "users cannot sign in through an identity provider provider={} because=\"{}\"",
+                            "users cannot sign in through this identity provider provider={} because=\"{}\"",
                             provider.id(),
                             why));
     }

@@ -73,7 +73,7 @@ final class UsageLedger implements AutoCloseable {
                 books::lost);
         metrics.gauge(
                 "carrel.ledger.faults",
-                "1 while writes to the usage ledger or its database are failing",
+                "1 if writing to the usage ledger or its database is failing, otherwise 0",
                 Map.of(),
                 () -> troubles().present().isEmpty() ? 0 : 1);
     }
@@ -134,8 +134,8 @@ final class UsageLedger implements AutoCloseable {
                 .map(what -> new Trouble(
                         "ledger",
                         what,
-                        "fix the cause. Meanwhile, sessions keep running. Their usage"
-                                + " will be recorded once the ledger can be written again"))
+                        "fix the reported error. Sessions keep running in the meantime, and their"
+                                + " usage will be recorded when Carrel can write to the ledger again"))
                 .toList();
     }
 

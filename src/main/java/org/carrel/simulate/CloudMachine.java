@@ -187,8 +187,8 @@ final class CloudMachine {
         if (step.told().isPresent() && epoch < highest)
             throw new Violation(
                     "P13",
-                    token + " accepted a pool manager's command from epoch " + epoch
-                            + " after it had accepted a command from the later epoch " + highest);
+                    token + " accepted an outdated command: the command has epoch " + epoch
+                            + ", but the machine had already seen epoch " + highest);
         highest = Math.max(highest, epoch);
         if (step.next().whose() instanceof Ownership.Retired && works()) cloud.world.invariants.ending(this);
         boolean isNew = !(book.whose() instanceof Ownership.Held) && step.next().whose() instanceof Ownership.Held;

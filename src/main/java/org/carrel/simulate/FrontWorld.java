@@ -190,8 +190,8 @@ final class FrontWorld {
                 if (isCalm && now - Math.max(copy.roomSince, front.waitsSince()) > UNUSED)
                     Invariants.fail(
                             "P16",
-                            "replica " + copy.number + " has had a free seat since time " + copy.roomSince / 1e6
-                                    + " s, but clients of TCP listener " + front.number
+                            "replica " + copy.number + " has been able to accept a client since time "
+                                    + copy.roomSince / 1e6 + " s, but clients of TCP listener " + front.number
                                     + " have been waiting since time " + front.waitsSince() / 1e6 + " s");
         if (left > 0 || now < CALM || fronts.stream().anyMatch(SimulatedFront::isBusy)) agenda.in(WATCH, this::watch);
         else end = now + CALM;

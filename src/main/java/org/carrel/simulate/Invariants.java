@@ -252,7 +252,7 @@ final class Invariants {
             for (Session session : agent.state().sessions())
                 if (session.state() instanceof Reserved)
                     pending.add(session.id().value());
-        if (pending.size() > 20) fail("rest", "too many sessions are still reserved at the end of the run: " + pending);
+        if (pending.size() > 20) fail("rest", "the simulation ended with too many sessions still reserved: " + pending);
     }
 
     static void fail(String rule, String what) {

@@ -112,8 +112,8 @@ final class PoolInvariants {
         if (letsGo && free < next.plan().warm())
             fail(
                     "P17",
-                    "pool manager " + manager.number + " released a machine, which left fewer free machines (" + free
-                            + ") than planned. The plan was: " + next.plan().sentence());
+                    "pool manager " + manager.number + " released a machine, and too few free machines (" + free
+                            + ") were left. The plan was: " + next.plan().sentence());
     }
 
     /// In the calm; what is wrong for a moment is a change under way.

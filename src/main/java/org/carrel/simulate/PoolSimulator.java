@@ -83,7 +83,8 @@ public final class PoolSimulator {
             PoolWorld again = new PoolWorld(scenario);
             violation = run(again);
             if (violation.isEmpty() && again.fingerprint() != world.fingerprint())
-                violation = Optional.of(new Violation("P11", "two runs with the same inputs behaved differently"));
+                violation = Optional.of(
+                        new Violation("P11", "two simulation runs with the same inputs produced different results"));
         }
         return new Sum(1, world.events(), world.agenda.now(), violation.map(broken -> finding(scenario, broken)));
     }

@@ -95,7 +95,8 @@ public final class Simulator {
             FrontWorld again = fronts(seed, Optional.empty());
             violation = run(again);
             if (again.fingerprint() != world.fingerprint())
-                violation = Optional.of(new Violation("P11", "two runs with the same clients behaved differently"));
+                violation = Optional.of(
+                        new Violation("P11", "two simulation runs with the same clients produced different results"));
         }
         return violation.map(broken -> {
             List<String> trace = new ArrayList<>();
@@ -135,7 +136,7 @@ public final class Simulator {
         World again = new World(scenario);
         Optional<Violation> violation = run(again);
         if (violation.isPresent() || again.fingerprint() == before.fingerprint()) return violation;
-        return Optional.of(new Violation("P11", "two runs with the same inputs behaved differently"));
+        return Optional.of(new Violation("P11", "two simulation runs with the same inputs produced different results"));
     }
 
     private static Finding finding(Scenario scenario, Violation violation) {

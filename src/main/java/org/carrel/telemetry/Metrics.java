@@ -91,7 +91,7 @@ public final class Metrics implements AutoCloseable {
         bindNode("carrel.node.starting", "Sessions currently starting", view -> sum(view, node -> node.starting()));
         bindNode(
                 "carrel.node.draining",
-                "1 while this node is draining and accepts no new sessions",
+                "1 if this node is draining and accepts no new sessions, otherwise 0",
                 view -> sum(view, node -> node.draining() ? 1 : 0));
     }
 

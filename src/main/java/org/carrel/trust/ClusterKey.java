@@ -119,8 +119,8 @@ public final class ClusterKey {
     public static ClusterKey open(Path directory) throws IOException {
         if (!Files.isDirectory(directory))
             throw new IOException(
-                    "the cluster key " + directory + " does not exist; copy the directory from another node, or"
-                            + " create a key for a new cluster with: carrel init --key " + directory);
+                    "the cluster key directory " + directory + " does not exist; copy it from another node, or create a"
+                            + " key for a new cluster with: carrel init --key " + directory);
         SecretFiles.checkOurs(directory, "-R u=rwX,go=");
         X509Certificate certificate = certificate(directory.resolve("ca.crt"));
         ClusterName cluster = name(certificate, directory.resolve("ca.crt"));

@@ -84,8 +84,7 @@ public final class Issuer {
     public byte[] renew(Peer peer, Set<Role> roles, byte[] request) throws IOException {
         if (shutOut.isOut(peer.node())) throw new IllegalArgumentException("this node has been revoked");
         if (roles.isEmpty() || !peer.invitedFor().containsAll(roles))
-            throw new IllegalArgumentException("this node was not invited with these roles; it can"
-                    + " only request roles that its join token allowed");
+            throw new IllegalArgumentException("this node requested a role that its join token does not allow");
         Peer next = new Peer(peer.node(), roles, peer.invitedFor());
         return der(Certificates.ofInvited(key, next, SigningRequest.read(request), time.instant()));
     }

@@ -80,9 +80,9 @@ public record NodeIdentity(NodeId id, Optional<NodeId> copiedFrom) {
     }
 
     private static IOException damaged(Path file) {
-        return new IOException(file + " is damaged; delete it to give this node a new identity. The node"
-                + " keeps its sessions, but other nodes will see it as a new node."
-                + " Afterward, remove the old node from the cluster with `carrel forget`");
+        return new IOException(file + " is damaged. Delete the file to give this node a new identity. The node"
+                + " will keep its sessions, but other nodes will see it as a new node."
+                + " Afterward, remove the old identity from the cluster with `carrel forget`");
     }
 
     private static void write(Path file, NodeId id, MachineFingerprint machine) throws IOException {

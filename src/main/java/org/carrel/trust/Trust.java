@@ -40,7 +40,7 @@ public final class Trust implements AutoCloseable {
     private volatile Credentials credentials;
     private final Optional<Issuer> issuer;
     private volatile Renewal renewal = (_, _) -> {
-        throw new IOException("no node is available yet to renew the certificate");
+        throw new IOException("no node that can renew this node's certificate is available yet");
     };
     private boolean renewalFails;
 
@@ -72,13 +72,15 @@ public final class Trust implements AutoCloseable {
                     .orElseThrow(() ->
                             new IOException("this node's certificate is no longer valid. Either renewal failed for 90"
                                     + " days, or the certificate was copied from another machine. To join again,"
-                                    + " rename this node's key directory. Then get a token with `carrel invite` on"
-                                    + " a node that has the cluster key, and run `carrel join` here"));
+                                    + " rename this node's key directory. Then run `carrel invite` on a node that"
+                                    + " has the cluster key. Finally, run `carrel join` on this node"));
             if (!credentials.invitedFor().containsAll(this.roles))
                 throw new IOException("this node was invited as " + words(credentials.invitedFor())
                         + " and cannot run as " + words(this.roles) + ". Start the node with `carrel up --roles "
-                        + words(credentials.invitedFor()) + "` (or set node.roles), or move the key directory away and"
-                        + " join again with a token from this command: carrel invite --roles " + words(this.roles));
+                        + words(credentials.invitedFor())
+                        + "` (or set node.roles). To change the roles instead, move the key directory away and"
+                        + " join again with a new token. Create the token with: carrel invite --roles "
+                        + words(this.roles));
         }
         this.issuer = key.canSign()
                 ? Optional.of(new Issuer(
@@ -207,8 +209,8 @@ public final class Trust implements AutoCloseable {
         Optional<String> unfit = fresh.unfit(key.certificate(), identity.id());
         if (unfit.isPresent() || isDue(fresh, now))
             throw new IOException("received an unusable certificate: "
-                    + unfit.orElse("the certificate is already due for renewal or does"
-                            + " not have the roles that this node requested"));
+                    + unfit.orElse("the certificate cannot be used: it is already due for"
+                            + " renewal, or it lacks a role that this node requested"));
         fresh.keep(directory);
         log.info(
                 "another node renewed this node's certificate roles={} valid_until={}",

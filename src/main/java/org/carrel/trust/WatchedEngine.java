@@ -50,7 +50,7 @@ final class WatchedEngine extends SSLEngine {
     @Override
     public SSLEngineResult wrap(ByteBuffer[] sources, int offset, int length, ByteBuffer to) throws SSLException {
         look();
-        if (isStale.getAsBoolean()) throw new SSLException("the peer has not responded for too long");
+        if (isStale.getAsBoolean()) throw new SSLException("the peer has not responded within the timeout");
         return engine.wrap(sources, offset, length, to);
     }
 

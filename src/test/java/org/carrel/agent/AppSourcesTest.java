@@ -126,7 +126,7 @@ class AppSourcesTest {
             Await.until("it is told", PATIENCE, () -> !appSources.present().isEmpty());
             assertThat(appSources.present().getFirst().what())
                     .isEqualTo(
-                            "show is still running from its previous files because the update failed: could not download the app's files: Error: no network here");
+                            "show is still using its previous files because the update failed: could not download the app's files: Error: no network here");
             assertThat(directory(appSources)).contains(former);
             assertThat(obstacle(appSources, "show")).isEmpty();
             deploy(appSources, 2);

@@ -44,7 +44,7 @@ class ReadinessProbeTest {
         try (ServerSocketChannel _ = listen(temporary.resolve("bens"))) {
             assertThatThrownBy(() -> ask(link))
                     .isInstanceOf(ForeignSocketException.class)
-                    .hasMessage("the socket belongs to another user (root instead of 79998)");
+                    .hasMessage("the socket belongs to another user (owner: root, expected owner: 79998)");
             assertThat(bytesSeen).hasValue(0);
         }
     }

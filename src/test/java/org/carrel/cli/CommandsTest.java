@@ -332,7 +332,8 @@ class CommandsTest {
         assertThat(json().at("/items/0/slots")).hasSize(4);
         server.house.pools.others = List.of(new NodeName("n2"));
         assertThat(run("pools")).isZero();
-        assertThat(errors()).contains("n2 is not responding. The pools that this node manages are not listed.");
+        assertThat(errors())
+                .contains("n2 is not responding. The pools managed by that node are missing from the list.");
         assertThat(run("pools", "jupyter")).as("it may be one of n2's").isEqualTo(5);
     }
 
@@ -371,7 +372,7 @@ class CommandsTest {
         assertThat(run("pool", "retire", "rstudio", "1", "--now")).isEqualTo(1);
         assertThat(errors()).contains("The machine was not terminated");
         assertThat(run("pool", "retire", "rstudio", "1")).isZero();
-        assertThat(output()).contains("will be terminated once it is unused");
+        assertThat(output()).contains("will be terminated when it is no longer in use");
         assertThat(server.house
                         .pools
                         .all()
@@ -638,7 +639,7 @@ class CommandsTest {
                 CompletableFuture.supplyAsync(() -> run("start", "faithful", "--queue", "--no-wait"));
         Await.until("it is said", () -> errors().contains("your files are on n7"));
         assertThat(errors())
-                .contains("A replica of your home directory is on n8")
+                .contains("A replica of your home directory is on server n8")
                 .contains("carrel home restore ada");
         server.house.agent.waiting = null;
         assertThat(starting.get()).isZero();
@@ -723,12 +724,12 @@ class CommandsTest {
     void a_script_that_does_not_say_yes_is_told_what_was_lost() {
         begin("ada", "default");
         assertThat(run("stop", "faithful")).isZero();
-        assertThat(errors()).contains("Unsaved work in ada's session faithful, started 3 min ago, is lost.");
+        assertThat(errors()).contains("Stopping ada's session faithful, started 3 min ago, discards its unsaved work.");
         environment.put("CARREL_TOKEN", tokenOf("root", Scope.ADMIN));
         assertThat(run("forget", "0000000000000007", "--revoke")).isZero();
-        assertThat(errors()).contains("Users have lost their sessions on n7.");
+        assertThat(errors()).contains("Users have lost their sessions on node n7.");
         assertThat(run("rserve", "--end", "n1-4712")).isZero();
-        assertThat(errors()).containsPattern("Unsaved results in the R process of .* are lost\\.");
+        assertThat(errors()).containsPattern("Unsaved results in the R process of .* have been lost\\.");
         begin("ada", "default");
         err.reset();
         environment.put("CARREL_TOKEN", tokenOf("ada", Scope.USE));
@@ -773,7 +774,7 @@ class CommandsTest {
         server.house.agent.sees(Members.node(2, OtherNode.State.UP, 1, Metadata.NONE));
         err.reset();
         assertThat(run("sessions")).isZero();
-        assertThat(errors()).contains(old + ": this session is reachable again on n2");
+        assertThat(errors()).contains(old + ": this session is reachable again on server n2");
         assertThat(run("stop", "faithful")).isEqualTo(2);
         assertThat(errors()).contains("default on n2 (" + old + ")").contains("Specify the session ID");
         assertThat(run("stop", old.value())).isZero();

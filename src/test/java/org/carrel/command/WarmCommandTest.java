@@ -29,7 +29,7 @@ class WarmCommandTest {
             System.setErr(usual);
         }
         assertThat(errors.toString(StandardCharsets.UTF_8))
-                .doesNotContain("could not complete the trial run", "before the upgrade failed");
+                .doesNotContain("could not complete the trial run", "startup cache before the upgrade");
         Files.delete(beside); // nothing is in it
         assertThat(children()).isEqualTo(children);
     }

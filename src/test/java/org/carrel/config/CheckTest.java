@@ -288,7 +288,7 @@ class CheckTest {
         closed = Map.of("users", obstacle, "carrel.yaml", obstacle);
         assertThat(text(check("log: plain\n")))
                 .contains(
-                        "users: warning: may not be read: chgrp; Carrel also fixes these permissions each time it starts. Until they are fixed")
+                        "users: warning: may not be read: chgrp; until these permissions are fixed, Carrel does not see changes to the users file. Carrel also fixes the permissions each time it starts")
                 .contains(
                         "carrel.yaml: warning: may not be read: chgrp; until this is fixed, changes to apps take effect only after a restart");
     }
@@ -310,9 +310,8 @@ class CheckTest {
                   ours: {kind: web, groups: [admin]}
                   all: {kind: web}
                 """)))
-                .startsWith("users: warning: apps.slip is restricted to ben, the group Stats, but nobody"
-                        + " in the users file matches. Unless a user from another source (such as an identity provider) matches, only"
-                        + " administrators can start the app\ncarrel.yaml: 0 errors, 1 warning\n");
+                .startsWith(
+                        "users: warning: apps.slip is restricted to ben, the group Stats, but nobody in the users file matches. Only administrators can start the app, unless a matching user comes from another source, such as an identity provider\ncarrel.yaml: 0 errors, 1 warning\n");
     }
 
     @Test

@@ -83,7 +83,7 @@ class SettingsProblemsTest {
                         "carrel.yaml:1:26: error: portal.logo must be a file that ends in .svg, .png, .jpg or .webp, not \"logo.gif\"",
                         "carrel.yaml:1:43: error: portal.color is too light to read on a light background (\"#ffcc00\" has a contrast ratio below 4.5:1); the closest readable color is \"#7f6600\"",
                         "carrel.yaml:1:70: error: portal.languages must be one of en, fr, not \"de\"",
-                        "carrel.yaml:3:15: error: notices.one.text has an invalid entry for \"de\"; the language must be en or fr, and the text must have 1 to 400 characters",
+                        "carrel.yaml:3:15: error: notices.one.text has an invalid entry for \"de\"; the language must be en or fr. The text must have 1 to 400 characters",
                         "carrel.yaml:3:36: error: notices.one.kind must be info or warning, not \"loud\"",
                         "carrel.yaml:4:8: error: notices.two.text is missing; set it to the message that users should see",
                         "carrel.yaml:4:40: error: notices.two.until must be later than the time in `from`");
@@ -181,7 +181,7 @@ class SettingsProblemsTest {
                 .containsExactly(
                         "carrel.yaml:3:28: error: apps.a.kind cannot be used with the `pool` setting, because each user of this app gets a whole machine from the pool",
                         "carrel.yaml:3:42: error: apps.a.image cannot be used with the `pool` setting, because each user of this app gets a whole machine from the pool",
-                        "carrel.yaml:4:13: warning: apps.b.pool refers to the pool \"rstudi\", which is not in this file and must therefore be defined on another node; did you mean \"rstudio\"?",
+                        "carrel.yaml:4:13: warning: apps.b.pool refers to the pool \"rstudi\", which is not in this file; the pool must be defined on another node; did you mean \"rstudio\"?",
                         "carrel.yaml:4:21: error: unknown key \"titel\" in apps.b; did you mean \"title\"?");
     }
 
@@ -256,10 +256,10 @@ class SettingsProblemsTest {
                 .containsExactly(
                         "carrel.yaml:4:57: error: apps.a.host contains www.example.org twice",
                         "carrel.yaml:5:39: error: apps.b.host cannot be www.example.org, which is already used by apps.a",
-                        "carrel.yaml:6:39: error: apps.c.host cannot be r.example.org, which is the portal's host name, because the service could then impersonate the portal; choose a different host name",
+                        "carrel.yaml:6:39: error: apps.c.host cannot be r.example.org, which is the portal's host name. A service with that host name could impersonate the portal; choose a different host name",
                         "carrel.yaml:7:40: error: apps.d.host cannot be x.content.example, because host names under content.example are reserved for sessions (sessions.domain); choose a name outside that domain",
                         "carrel.yaml:7:59: error: apps.d.host cannot be content.example, because host names under content.example are reserved for sessions (sessions.domain); choose a name outside that domain",
-                        "carrel.yaml:8:40: error: apps.e.host cannot be localhost, which is the portal's host name, because the service could then impersonate the portal; choose a different host name",
+                        "carrel.yaml:8:40: error: apps.e.host cannot be localhost, which is the portal's host name. A service with that host name could impersonate the portal; choose a different host name",
                         "carrel.yaml:8:51: error: apps.e.host must be a host name, not the IP address 192.168.1.7; requests to an IP address go to the portal",
                         "carrel.yaml:9:39: error: apps.f.host must be a host name without a scheme or port, such as r.lab.example, not \"*.example.net\"");
     }
@@ -277,7 +277,7 @@ class SettingsProblemsTest {
                         .variable("CARREL_APPS_A_B_MEMORY", "200M")
                         .said())
                 .containsExactly(
-                        "CARREL_APPS_A_B_MEMORY: error: this variable could mean apps.a-b.memory or apps.a_b.memory; set the value in the settings file, or with the option --apps.a-b.memory");
+                        "CARREL_APPS_A_B_MEMORY: error: this environment variable is ambiguous: it could mean apps.a-b.memory or apps.a_b.memory; set the value in the settings file, or with the option --apps.a-b.memory");
     }
 
     @Test
@@ -327,7 +327,7 @@ class SettingsProblemsTest {
                 .containsExactly(
                         "carrel.yaml:1:9: error: compat must be shinyproxy, not \"shiny-proxy\"; did you mean \"shinyproxy\"?",
                         "carrel.yaml:3:16: error: faces.default-url must be a URL without `?` or `#`, such as https://www.example.org, not \"www.example.org\"",
-                        "carrel.yaml:5:13: error: faces.maat.listen is reachable from other machines and has no authentication; list the allowed addresses in the `from` setting, such as from: [192.168.1.0/24]",
+                        "carrel.yaml:5:13: error: faces.maat.listen is reachable from other machines and has no authentication; list the allowed addresses in the `from` setting, for example `from: [192.168.1.0/24]`",
                         "carrel.yaml:6:14: error: faces.maat.process must be a process name without a path, such as rsession, not \"/usr/lib/rstudio/rsession\"",
                         "carrel.yaml:7:25: error: faces.maat.processes-per-user must be a whole number from 1 to 1000, not \"0\"",
                         "carrel.yaml:8:5: error: unknown key \"request-live\" in faces.maat; did you mean \"request-life\"?",
@@ -480,7 +480,7 @@ class SettingsProblemsTest {
     void secrets_in_variables_of_sessions_are_doubtful() {
         assertThat(said("apps: {a: {kind: web, env: {DB_PASSWORD: x, \"a b\": y}}}"))
                 .containsExactlyInAnyOrder(
-                        "carrel.yaml:1:28: warning: apps.a.env contains DB_PASSWORD, which looks like a secret; environment variables are not safe for secrets, because they can be read in /proc",
+                        "carrel.yaml:1:28: warning: apps.a.env contains DB_PASSWORD, which looks like a secret; environment variables can be read in /proc, so they are not safe for secrets",
                         "carrel.yaml:1:28: error: apps.a.env contains \"a b\", which is not a valid environment variable name");
     }
 
@@ -545,8 +545,8 @@ class SettingsProblemsTest {
                         "carrel.yaml:2:31: error: apps.a.rserver must be the path of RStudio Server's socket (its www-socket option) or a loopback port, such as /run/rstudio-server/rserver.sock or 127.0.0.1:8787, not \"run/rserver.sock\"",
                         "carrel.yaml:2:68: error: apps.a.secure-cookie-key must be the absolute path of a file, not \"key\"",
                         "carrel.yaml:3:31: error: apps.b.rserver must be the path of RStudio Server's socket (its www-socket option) or a loopback port, such as /run/rstudio-server/rserver.sock or 127.0.0.1:8787, not \"10.0.0.1:8787\"",
-                        "carrel.yaml:3:31: error: apps.b.rserver requires the setting `secure-cookie-key`, which names the key file that RStudio Server uses to authenticate users. The file is usually /var/lib/rstudio-server/secure-cookie-key and must be the same on all nodes",
-                        "carrel.yaml:3:31: error: apps.b.rserver requires the setting `accounts`, which maps users to system accounts, such as {ada: alovelace}. To map every user to the account with the same name, use {\"*\": \"*\"}",
+                        "carrel.yaml:3:31: error: apps.b.rserver requires the setting `secure-cookie-key`. Set it to the key file that RStudio Server uses to authenticate users, usually /var/lib/rstudio-server/secure-cookie-key. The file must be the same on all nodes",
+                        "carrel.yaml:3:31: error: apps.b.rserver requires the setting `accounts`, which maps users to system accounts. Example: {ada: alovelace}. To map every user to the account with the same name, use {\"*\": \"*\"}",
                         "carrel.yaml:4:80: error: apps.c.accounts contains \"A da\", which is not a valid user name",
                         "carrel.yaml:4:80: error: apps.c.accounts contains \"-r\", which is not a valid system account name",
                         "carrel.yaml:5:32: error: apps.d.accounts can only be used when `rserver` is set to the address of a running RStudio Server",
@@ -578,8 +578,7 @@ class SettingsProblemsTest {
                         "carrel.yaml:2:32: warning: apps.a.visitors allows anyone to run code on this node without signing in",
                         "carrel.yaml:3:25: error: apps.b.embed cannot be used for a"
                                 + " service; a service controls embedding with its own HTTP headers",
-                        "carrel.yaml:4:28: error: apps.c.visitors must be `true`, `false` or"
-                                + " a number of concurrent visitors up to 10000, not \"0\"",
+                        "carrel.yaml:4:28: error: apps.c.visitors must be `true`, `false` or the number of concurrent visitors to allow, up to 10000, not \"0\"",
                         "carrel.yaml:5:41: error: apps.d.embed must contain site URLs"
                                 + " such as https://www.example.org, not \"www.example.org\"",
                         "carrel.yaml:6:28: error: apps.e.visitors cannot be used for a"
@@ -618,9 +617,9 @@ class SettingsProblemsTest {
                 """))
                 .containsExactly(
                         "carrel.yaml:2:28: error: apps.a.warm can only be used for the app kinds shiny and"
-                                + " web, because sessions of other kinds cannot start before their user is known",
+                                + " web, because sessions of other kinds cannot start before Carrel knows who the user is",
                         "carrel.yaml:3:39: error: apps.b.warm cannot be used with `files: true`, because"
-                                + " sessions with a home directory cannot start before their user is known",
+                                + " sessions with a home directory cannot start before Carrel knows who the user is",
                         "carrel.yaml:4:39: error: apps.c.warm cannot be used for a"
                                 + " service, because service replicas are not started on demand",
                         "carrel.yaml:5:37: error: apps.d.warm.min-free must be at most the value of `max` (2), not \"5\"",
@@ -648,10 +647,8 @@ class SettingsProblemsTest {
                         "carrel.yaml:4:27: error: apps.c.seats must be a whole number from 1 to 1000, not \"1001\"",
                         "carrel.yaml:5:67: error: apps.d.seats cannot be used with `{prefix}` in the"
                                 + " command, because each user of a shared session has a different URL path",
-                        "carrel.yaml:7:69: error: apps.f.seats cannot be used when a volume contains"
-                                + " {user}, because the session would start before its user is known",
-                        "carrel.yaml:7:78: error: apps.f.warm cannot be used when a volume contains"
-                                + " {user}, because the session would start before its user is known");
+                        "carrel.yaml:7:69: error: apps.f.seats cannot be used when a volume contains {user}, because the session would start before Carrel knows who the user is",
+                        "carrel.yaml:7:78: error: apps.f.warm cannot be used when a volume contains {user}, because the session would start before Carrel knows who the user is");
     }
 
     @Test

@@ -34,7 +34,7 @@ class ShinyProxyFileTest {
                 portal: {name: Open Analytics Shiny Proxy}
                 listen: "127.0.0.1:8080"
                 # hosts: [shiny.example.org]     <- the host name that users enter in their browser
-                # All apps share the portal's host name, as before. For a safer setup, see docs/guide/security.md.
+                # All apps still use the same host name as the portal. For a safer setup, see docs/guide/security.md.
                 sessions: {domain: none}
                 sign-in: {file: users}
                 apps:
@@ -128,7 +128,7 @@ class ShinyProxyFileTest {
                 listen: "127.0.0.1:80"
                 trusted-proxies: [127.0.0.1]
                 # hosts: [shiny.example.org]     <- the host name that users enter in their browser
-                # All apps share the portal's host name, as before. For a safer setup, see docs/guide/security.md.
+                # All apps still use the same host name as the portal. For a safer setup, see docs/guide/security.md.
                 sessions: {domain: none}
                 node:
                   capacity: {sessions: 30}
@@ -174,17 +174,12 @@ class ShinyProxyFileTest {
                         "application.yml:22: Carrel does not create per-user volume directories, so each"
                                 + " directory must already exist and belong to its user. Alternatively, remove the"
                                 + " volume and set `files: true` to give each user a persistent home directory",
-                        "application.yml:22: this volume was not imported: its source must be a"
-                                + " directory on the host, and the only supported placeholder is `{user}`",
+                        "application.yml:22: this volume was not imported: its source must be a directory on the host. The only supported placeholder is `{user}`",
                         "application.yml:27: the label of was not imported: it contains an expression",
                         "application.yml:29: seats-per-container was not imported: the app has"
                                 + " a per-user volume, so each user needs a separate container",
-                        "application.yml:30: websocket-reconnection-mode is not supported"
-                                + " for container apps; for browsers to reconnect automatically, define the app"
-                                + " with `kind: shiny` and a `path` instead of an image (also on line 34)",
-                        "application.yml:32: this app has no memory limit, as in ShinyProxy,"
-                                + " so one session can use all available memory; set a limit such as"
-                                + " memory-limit: 4G, so that Carrel stops only the session that uses too much",
+                        "application.yml:30: websocket-reconnection-mode is not supported for container apps. To let browsers reconnect automatically, define the app with `kind: shiny` and a `path` instead of an image (also on line 34)",
+                        "application.yml:32: this app has no memory limit, as in ShinyProxy, so one session can use all available memory. To prevent this, set a limit such as memory-limit: 4G. Carrel then stops only the session that exceeds the limit",
                         "application.yml:35: wrong-key is not supported");
     }
 
@@ -289,7 +284,7 @@ class ShinyProxyFileTest {
                 """.formatted(signIn));
         assertThat(imported.people()).isEmpty();
         assertThat(imported.notes().toString())
-                .contains("ShinyProxy ignored the list when set to authentication: " + signIn);
+                .contains("ShinyProxy ignores the list when the file sets authentication: " + signIn);
         assertUsable(imported);
     }
 
@@ -433,7 +428,7 @@ class ShinyProxyFileTest {
         assertThat(imported.settings()).contains("groups: [keepers]").doesNotContain("visitors");
         assertThat(said(imported))
                 .anyMatch(note -> note.startsWith(
-                        "6: this access rule could not work in ShinyProxy, because authentication was turned off"));
+                        "6: this access rule did not work in ShinyProxy, because authentication was turned off"));
     }
 
     @Test

@@ -44,7 +44,7 @@ class ShinyServerFileTest {
                 listen: "127.0.0.1:3838"
                 trusted-proxies: [127.0.0.1]
                 # hosts: [shiny.example.org]     <- the host name that users enter in their browser
-                # All apps share the portal's host name, as before. For a safer setup, see docs/guide/security.md.
+                # All apps still use the same host name as the portal. For a safer setup, see docs/guide/security.md.
                 sessions: {domain: none}
                 # Maximum number of concurrent anonymous visitors, in total and per IP address.
                 limits:

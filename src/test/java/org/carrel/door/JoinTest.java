@@ -140,7 +140,7 @@ class JoinTest {
         byte[] request = newcomer(token, "joined").request();
         assertThatIOException()
                 .isThrownBy(() -> renewal.renew(request, Role.ALL))
-                .withMessageContaining("was not invited with these roles");
+                .withMessageContaining("requested a role that its join token does not allow");
         assertThat(renewal.renew(request, Set.of(Role.AGENT))).isNotEmpty();
         assertThatIOException()
                 .isThrownBy(() -> sessions(calls))
@@ -178,7 +178,7 @@ class JoinTest {
                 token.secret(),
                 token.expires(),
                 List.of("127.0.0.1:" + trap.address().getPort()));
-        assertRefused(misled, "belongs to a different cluster than the token");
+        assertRefused(misled, "the token is for a different cluster");
         assertThat(audited).as("nothing was said to it").isEmpty();
         assertThat(JoinCall.join(newcomer(token, "joined"), temp.resolve("key2"))
                         .value())
@@ -194,7 +194,7 @@ class JoinTest {
                 "0".repeat(32),
                 InstantSource.system().instant(),
                 doors());
-        assertRefused(guessed, "did not accept this machine's invitation");
+        assertRefused(guessed, "did not accept this machine's join token");
         assertThat(audited).isEmpty();
     }
 

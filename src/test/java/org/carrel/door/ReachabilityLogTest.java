@@ -38,7 +38,7 @@ class ReachabilityLogTest {
     void a_peer_that_starts_later_is_one_info_line() {
         failFor(ReachabilityLog.START_GRACE.minusSeconds(1));
         respond();
-        assertThat(lines()).containsExactly("INFO waiting for peer to start");
+        assertThat(lines()).containsExactly("INFO waiting for a peer that has not started yet");
     }
 
     @Test
@@ -47,7 +47,9 @@ class ReachabilityLogTest {
         respond();
         assertThat(lines())
                 .containsExactly(
-                        "INFO waiting for peer to start", "WARN peer is unreachable", "INFO peer is reachable again");
+                        "INFO waiting for a peer that has not started yet",
+                        "WARN peer is unreachable",
+                        "INFO peer is reachable again");
     }
 
     @Test
@@ -64,7 +66,7 @@ class ReachabilityLogTest {
         respond();
         failFor(Duration.ofSeconds(1));
         respond();
-        assertThat(lines()).containsExactly("INFO lost contact with peer, retrying");
+        assertThat(lines()).containsExactly("INFO lost contact with a peer and will keep retrying");
     }
 
     @Test
@@ -75,7 +77,8 @@ class ReachabilityLogTest {
             reachability.responded(PEER, "sessions");
             now += Duration.ofSeconds(1).toNanos();
         }
-        assertThat(lines()).containsExactly("INFO lost contact with peer, retrying", "WARN peer is unreachable");
+        assertThat(lines())
+                .containsExactly("INFO lost contact with a peer and will keep retrying", "WARN peer is unreachable");
     }
 
     @Test
@@ -83,7 +86,7 @@ class ReachabilityLogTest {
         respond();
         FEEDS.forEach(feed -> reachability.stopped(PEER, feed));
         failFor(ReachabilityLog.RECONNECT_GRACE);
-        assertThat(lines()).containsExactly("INFO waiting for peer to start");
+        assertThat(lines()).containsExactly("INFO waiting for a peer that has not started yet");
     }
 
     private void failFor(Duration time) {

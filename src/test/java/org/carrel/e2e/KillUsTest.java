@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class KillUsTest {
     private static final Pattern SURVIVED = Pattern.compile(
-            "killed process (\\d+) with -9 · restarted as (\\d+) in [0-9.]+ s · 1 of 1 sessions survived");
+            "killed process (\\d+) with -9 · restarted as process (\\d+) in [0-9.]+ s · 1 of 1 sessions survived");
     private static final Pattern FAREWELL = Pattern.compile("killed [1-9]\\d* times, .* sessions that survived: ");
 
     @Test

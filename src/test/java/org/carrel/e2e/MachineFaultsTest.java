@@ -82,7 +82,7 @@ class MachineFaultsTest {
         mend();
         assertThat(first.raw("ada", old, "GET", "/", "")).isEqualTo("ok");
         assertThat(first.command("sessions").said())
-                .contains(old + ": this session is reachable again on n2, and its replacement "
+                .contains(old + ": this session is reachable again on server n2. Its replacement, session "
                         + first.json(anew).get("id").asText());
     }
 

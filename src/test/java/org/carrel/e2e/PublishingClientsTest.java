@@ -125,7 +125,7 @@ class PublishingClientsTest {
         Rsconnect bens = rsconnect(r.rscript());
         bens.connectByKey(balancer.portal(), ben.key());
         Path copy = bens.laptop().write(name, shiny("'four'"));
-        assertThat(failed(bens.deploy(copy, "appName = '" + name + "'"))).contains("specify its ID once", guid);
+        assertThat(failed(bens.deploy(copy, "appName = '" + name + "'"))).contains("specify the app ID", guid);
         succeeded(bens.deploy(copy, "appId = '" + guid + "'"));
         succeeded(bens.deploy(bens.laptop().write("checkout", shiny("'five'")), "appName = '" + name + "'"));
         assertThat(liveVersion(name)).isEqualTo(5);

@@ -83,7 +83,7 @@ class TunnelTest {
                 house.token(FrontHouse.BEN, Scope.USE),
                 404,
                 0x62,
-                "do not give access to you or any of your groups");
+                "neither you nor any of your groups has access");
         refused("nothing", house.token(RserveBench.ADA, Scope.USE), 404, 0x62, "the service does not exist");
         refused("engine", "carrel_" + "x".repeat(43), 401, 0x41, "unknown, revoked or expired");
         refused("engine", house.token(RserveBench.ADA, Scope.METRICS), 403, 0x41, "scope \"use\"");

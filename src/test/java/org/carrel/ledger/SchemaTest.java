@@ -142,7 +142,7 @@ class SchemaTest {
         assertThatThrownBy(books::open)
                 .isInstanceOf(SQLException.class)
                 .hasMessage(
-                        "the ledger was created by a newer version of Carrel (schema version 1000, but this version supports up to "
+                        "the ledger was created by a newer version of Carrel (the ledger has schema version 1000, but this Carrel supports only versions up to "
                                 + Schema.newest() + "); upgrade Carrel on this node");
     }
 

@@ -87,7 +87,7 @@ class ConnectFaceTest {
         ok(ADA, "POST " + content + "/permissions", grant("user", "ben", "owner"));
         assertThat(ok(BEN, byName, "").findValuesAsText("guid")).containsExactly(bens);
         ok(BEN, "DELETE /v1/content/" + bens, "");
-        assertRefused(request(byName, "").by(BEN, Proof.TOKEN), 409, "specify its ID once: " + guid);
+        assertRefused(request(byName, "").by(BEN, Proof.TOKEN), 409, "specify the app ID " + guid);
         assertRefused(request("POST /v1/content", "{\"name\":\"tides\"}").by(ADA, Proof.TOKEN), 409, "with this name");
     }
 

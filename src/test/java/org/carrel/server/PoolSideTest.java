@@ -36,7 +36,7 @@ class PoolSideTest {
         assertThat(PoolSide.troubles(pools, pools)).isEmpty();
         assertThat(PoolSide.troubles(pools, List.of()))
                 .extracting(Trouble::what)
-                .contains("this node cannot manage the pool warm because it does not have the gateway role");
+                .contains("this node cannot manage the pool warm because the node does not have the gateway role");
     }
 
     /// As `carrel join` leaves it after `carrel invite --roles agent`.

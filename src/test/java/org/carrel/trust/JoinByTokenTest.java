@@ -105,7 +105,7 @@ class JoinByTokenTest {
         for (Set<Role> more : List.of(BOTH, Set.of(Role.GATEWAY), Set.<Role>of()))
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> issuer.renew(itself, more, SigningRequest.of(keys)))
-                    .withMessageContaining("was not invited");
+                    .withMessageContaining("its join token does not allow");
     }
 
     @Test

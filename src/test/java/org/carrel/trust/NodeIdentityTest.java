@@ -91,7 +91,7 @@ class NodeIdentityTest {
         Files.writeString(file, content);
         assertThatIOException()
                 .isThrownBy(() -> NodeIdentity.open(directory, machine(MACHINE, CARD_A)))
-                .withMessageContaining(file + " is damaged; delete it");
+                .withMessageContaining(file + " is damaged. Delete the file");
         assertThat(file).hasContent(content);
     }
 

@@ -30,8 +30,8 @@ record Manifest(JsonNode json) {
         Manifest manifest = new Manifest(tree(file));
         if (manifest.mode().isEmpty())
             throw new UnpublishableException(
-                    file + " is not a publishing manifest, because it has no metadata.appmode field. The name"
-                            + " manifest.json is reserved for the publishing manifest. Rename the file.");
+                    file + " is not a publishing manifest, because it has no metadata.appmode field. Rename"
+                            + " the file, because Carrel reserves the name manifest.json for publishing.");
         return manifest;
     }
 

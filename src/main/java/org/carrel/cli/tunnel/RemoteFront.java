@@ -102,7 +102,7 @@ public record RemoteFront(
         if (answered.status / 100 != 2)
             throw new TunnelRefusedException(
                     502,
-                    "the proxy " + through + " refused to connect to " + target + " with HTTP status "
+                    "the proxy " + through + " refused to connect to " + target + " and returned HTTP status "
                             + answered.status);
     }
 

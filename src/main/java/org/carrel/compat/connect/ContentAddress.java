@@ -26,7 +26,7 @@ record ContentAddress(Publishing publishing, ClientProofs proofs) {
     Answer.Whole answer(Request request) throws PublishRefusal {
         Matcher path = PATH.matcher(request.head().path());
         if (!path.matches() || !request.head().method().matches("GET|HEAD"))
-            throw new PublishRefusal(405, "this URL only redirects to the app; no other requests are supported here");
+            throw new PublishRefusal(405, "this URL only redirects to the app and does not support other requests");
         boolean isClient = ClientProofs.areOffered(request);
         PublishedApp app = isClient
                 ? publishing.find(proofs.publisher(request), path.group(1))

@@ -36,7 +36,7 @@ final class TokenClaims {
     static Answer.Whole notYet() {
         return ConnectAnswers.error(
                 500,
-                "this client's token has not been confirmed or has expired. Add the server in your"
-                        + " client. A page then opens in your browser; confirm the token on that page");
+                "this client's token has not been confirmed or has expired. Add this server to your"
+                        + " publishing client. Then confirm the token on the page that opens in your browser");
     }
 }

@@ -170,7 +170,7 @@ public final class MachineGate implements Admission, Machines, AutoCloseable {
     private Seen look() throws IOException, InterruptedException {
         long came = System.nanoTime();
         if (turn.getQueueLength() >= WAITING_MOST || !turn.tryAcquire(PATIENCE.toMillis(), TimeUnit.MILLISECONDS))
-            throw new IOException("timed out waiting for the nodes that manage the pools");
+            throw new IOException("timed out waiting for a response from the nodes that manage the machine pools");
         try {
             Seen now = seen;
             return now.at() - came > 0 ? now : askUnlessSilent();

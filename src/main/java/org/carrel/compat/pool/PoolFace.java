@@ -117,7 +117,7 @@ public final class PoolFace implements Handler {
                             asked,
                             asked.text("purpose")
                                     .orElseThrow(() -> new Refused(
-                                            400, "purpose: is required; specify the purpose or the name of a pool")));
+                                            400, "purpose: is required; specify a pool's purpose or name")));
                 case "GET_STATUS" -> status(asked);
                 case "DELETE" -> delete(asked);
                 default -> throw new Refused(400, "command: must be REQUEST_RSTUDIO, REQUEST, GET_STATUS or DELETE");
@@ -221,7 +221,7 @@ public final class PoolFace implements Handler {
         for (long until = System.nanoTime() + PATIENCE.toNanos(); isThere(id); Thread.sleep(LOOK))
             if (System.nanoTime() - until > 0)
                 throw new Refused(
-                        503, "the termination request has not reached the machine yet; send the request again");
+                        503, "the machine has not received the request to terminate yet; send the request again");
     }
 
     private boolean isThere(String id) throws IOException, InterruptedException, Refused {

@@ -51,7 +51,7 @@ final class SessionWait {
 
     private static Refused tooMany() {
         String why = "you already have " + MOST_PER_USER
-                + " requests that are waiting for a session; try again when one of them has finished";
+                + " requests waiting for a session; try again when one of these requests has finished";
         Problem problem = new Problem("about:blank", "Too Many Requests", 429, why, null);
         return new Refused(Answer.json(429, Json.bytes(problem)).with("Retry-After", "5"));
     }

@@ -27,7 +27,7 @@ public record Launching(
     public Launching {
         require(
                 seats >= 1 && seats <= SEATS_MOST,
-                "the number of seats (users who share one session) must be between 1 and 1000, not " + seats);
+                "the number of users who share one session (`seats`) must be between 1 and 1000, not " + seats);
         require(memoryLimit.orElse(0L) >= 0 && cpuLimit >= 0, "memory and CPU limits cannot be negative");
     }
 

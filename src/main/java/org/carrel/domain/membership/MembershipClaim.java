@@ -23,7 +23,8 @@ public record MembershipClaim(
     public MembershipClaim {
         require(
                 cluster.length() <= 40 && !address.isEmpty() && address.length() <= 300,
-                "the node address is empty or too long, or the cluster ID is too long");
+                "invalid membership information: the node's address is"
+                        + " empty or too long, or the cluster ID is too long");
         require(run.length() <= 64, "a run ID can have at most 64 characters");
     }
 

@@ -27,12 +27,12 @@ public record NodeRules(
         List<String> gpus) {
     public NodeRules {
         gpus = List.copyOf(gpus);
-        require(gpus.size() == capacity.total().gpus(), "the number of GPU names must match the node's number of GPUs");
+        require(gpus.size() == capacity.total().gpus(), "the node must have exactly one GPU name for each of its GPUs");
         require(isPositive(reservationLife), "the reservation lifetime must be greater than 0");
         require(isPositive(launchGrace), "the launch grace period must be greater than 0");
         require(isPositive(stopPatience), "the stop timeout must be greater than 0");
         require(!endedKept.isNegative(), "the retention time for ended sessions cannot be negative");
-        require(endedMost >= 1, "at least one ended session must be kept");
+        require(endedMost >= 1, "the number of ended sessions to keep must be at least 1");
     }
 
     /// Without GPUs.

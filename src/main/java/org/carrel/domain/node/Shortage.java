@@ -19,15 +19,15 @@ final class Shortage {
         List<String> missing = new ArrayList<>();
         if (load.live() >= capacity.sessions()) missing.add("all " + capacity.sessions() + " session slots are in use");
         if (demand.memoryBytes() > free.memoryBytes())
-            missing.add(
-                    "the session needs " + memory(demand.memoryBytes()) + " of memory (" + memory(free.memoryBytes())
-                            + " of " + memory(capacity.total().memoryBytes()) + " free)");
+            missing.add("the session needs " + memory(demand.memoryBytes()) + " of memory (available: "
+                    + memory(free.memoryBytes()) + " of "
+                    + memory(capacity.total().memoryBytes()) + ")");
         if (demand.cpuMillis() > free.cpuMillis())
-            missing.add("the session needs " + cores(demand.cpuMillis()) + " (" + cores(free.cpuMillis()) + " of "
-                    + cores(capacity.total().cpuMillis()) + " free)");
+            missing.add("the session needs " + cores(demand.cpuMillis()) + " (available: " + cores(free.cpuMillis())
+                    + " of " + cores(capacity.total().cpuMillis()) + ")");
         if (demand.gpus() > free.gpus())
-            missing.add("the session needs " + gpus(demand.gpus()) + " (" + free.gpus() + " of "
-                    + capacity.total().gpus() + " free)");
+            missing.add("the session needs " + gpus(demand.gpus()) + " (available: " + free.gpus() + " of "
+                    + capacity.total().gpus() + ")");
         return Optional.of(rules.node() + " is full: " + String.join("; ", missing)
                 + ". Stop a session that is no longer needed, or try again later");
     }
@@ -36,8 +36,8 @@ final class Shortage {
     static Optional<String> forEver(NodeRules rules, Resources demand) {
         Capacity capacity = rules.capacity();
         if (capacity.sessions() == 0)
-            return Optional.of(
-                    rules.node() + " is configured to run no sessions; raise node.capacity.sessions in its settings");
+            return Optional.of(rules.node()
+                    + " is configured to run no sessions; raise node.capacity.sessions in that node's settings");
         if (demand.fitsIn(capacity.total())) return Optional.empty();
         return Optional.of("a session needs " + shown(demand) + ", but the total capacity of " + rules.node() + " is "
                 + shown(capacity.total()) + "; lower the app's resource requirements or raise node.capacity");

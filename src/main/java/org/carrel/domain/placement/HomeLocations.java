@@ -19,7 +19,7 @@ public record HomeLocations(Map<Owner, Entry> entries) {
     /// @param version rises with every move of this user's files, from 1
     public record Entry(NodeName node, long version) {
         public Entry {
-            require(version > 0, "a home location must have a version of at least 1");
+            require(version > 0, "the version number of a home directory's location record must be at least 1");
         }
 
         /// Of two machines that a user was given in ignorance of each other, all must come to choose the same.

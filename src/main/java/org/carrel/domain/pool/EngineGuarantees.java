@@ -24,11 +24,11 @@ public record EngineGuarantees(Duration round, Duration lag) {
     public EngineGuarantees {
         require(
                 lag.toSeconds() >= 1,
-                "`lag` (how long the cloud provider may take to list a new machine) must be at least 1 s");
+                "the time that the cloud provider may take to list a" + " new machine (`lag`) must be at least 1 s");
         require(
                 round.compareTo(lag.multipliedBy(2)) > 0,
-                "`round` must be more than twice `lag`. `round` is how long the cloud provider remembers"
-                        + " a launch request. `lag` is how long the provider may take to list a new machine");
+                "the cloud provider must remember a launch request (`round`) for more"
+                        + " than twice the time that it may take to list a new machine (`lag`)");
     }
 
     /// The same, with another lag.

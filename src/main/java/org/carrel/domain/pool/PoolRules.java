@@ -66,7 +66,7 @@ public record PoolRules(
         require(expected.size() <= 1000, "a pool calendar can have at most 1000 entries");
         require(
                 binding == Binding.BY_CLAIM || minFree == 0 && stopped == 0,
-                "`min-free` must be 0, because Carrel can start machines"
-                        + " in advance only if they run the Carrel agent");
+                "`min-free` must be 0 for a pool without the Carrel agent,"
+                        + " because the agent is required to start machines in advance");
     }
 }

@@ -11,10 +11,10 @@ import java.util.Map;
 public record Release(Digest files, Digest packages, Map<String, String> runtime) {
     public Release {
         runtime = Map.copyOf(runtime);
-        require(runtime.size() <= 16, "a release of an app can have at most 16 runtime settings");
+        require(runtime.size() <= 16, "a published app can have at most 16 runtime settings");
         require(
                 runtime.values().stream().allMatch(it -> it.length() <= 1024),
-                "each runtime setting of an app release can have at most 1024 characters");
+                "a runtime setting of a published app can have at most 1024 characters");
     }
 
     /// The same for the same files and packages, and as hard to guess as they are.

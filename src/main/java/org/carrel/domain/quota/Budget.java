@@ -11,6 +11,6 @@ import org.carrel.domain.app.AppId;
 /// @param weekly more than 0
 public record Budget(Optional<AppId> app, Duration weekly) {
     public Budget {
-        require(weekly.isPositive(), "a weekly budget of session time must be greater than 0");
+        require(weekly.isPositive(), "the weekly limit on session time must be greater than 0");
     }
 }

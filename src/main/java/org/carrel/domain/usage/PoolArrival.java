@@ -19,7 +19,7 @@ public record PoolArrival(
         AppId pool, UserId user, Set<String> groups, String type, Instant from, Instant until, boolean given) {
     public PoolArrival {
         groups = Set.copyOf(groups);
-        require(!until.isBefore(from), "a machine cannot be assigned before it is requested");
+        require(!until.isBefore(from), "a machine's assignment time cannot be earlier than the time of the request");
     }
 
     /// The same, as another manager knew it too.

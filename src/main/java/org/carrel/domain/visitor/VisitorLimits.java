@@ -10,7 +10,6 @@ public record VisitorLimits(int most, int perAddress) {
     public VisitorLimits {
         require(
                 most >= 0 && perAddress >= 1,
-                "the total visitor limit must be at least 0, and the"
-                        + " visitor limit per address must be at least 1");
+                "the limit on visitors must be at least 0 in total and at least 1 per IP address");
     }
 }

@@ -264,6 +264,7 @@ public final class Fields {
     void refuseDisguises() throws BadMessageException {
         for (int i = 0; i < count; i++)
             if (underscored[i] && meanings[i] != KnownField.OTHER && !meanings[i].isIdentity())
-                throw bad("a header name imitates a standard header by using underscores instead of hyphens");
+                throw bad("a header name uses underscores instead of hyphens"
+                        + " and could be mistaken for a standard header");
     }
 }

@@ -12,7 +12,8 @@ public record HandedConnection(Handed what, List<Integer> files) {
         files = List.copyOf(files);
         if (files.size() != what.files())
             throw new IllegalArgumentException(
-                    "a handed-over connection has an unexpected number of file descriptors: " + files.size());
+                    "the old Carrel process sent the wrong number of file descriptors for a connection: "
+                            + files.size());
     }
 
     /// @throws IOException when sockets are missing; those that came are closed

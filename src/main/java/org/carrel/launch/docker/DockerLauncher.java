@@ -231,8 +231,8 @@ public final class DockerLauncher implements Launcher {
                 Version.parse(engine.get("/version").path("ApiVersion").asText("1"));
         if (version.compareTo(ALL_BELOW) >= 0) return;
         log.warn(
-                "file systems that are mounted inside a read-only volume remain writable,"
-                        + " because Docker Engine is older than version 25 volume={} writable_mounts={}",
+                "a read-only volume contains mounted file systems that remain writable, because"
+                        + " Docker Engine is older than version 25 volume={} writable_mounts={}",
                 mount.source(),
                 below);
     }
@@ -358,8 +358,8 @@ public final class DockerLauncher implements Launcher {
 
     private static SessionId id(Handle handle) {
         if (!handle.launcher().equals(NAME) || handle.version() != VERSION)
-            throw new IllegalArgumentException("expected a session that was started by the " + NAME
-                    + " launcher, but this session was started by the launcher " + handle.launcher());
+            throw new IllegalArgumentException(
+                    "this session belongs to the wrong launcher: expected " + NAME + ", but got " + handle.launcher());
         return new SessionId(handle.fields().getOrDefault("session", ""));
     }
 
@@ -452,7 +452,7 @@ public final class DockerLauncher implements Launcher {
     public void clean(SessionId id, Handle handle) throws IOException {
         if (!id(handle).equals(id))
             throw new IOException(
-                    "the stored container reference belongs to session " + id(handle) + ", not to session " + id);
+                    "Carrel's record of the container belongs to session " + id(handle) + ", not to session " + id);
         log(id);
         remove(id);
         boxes.empty(id);

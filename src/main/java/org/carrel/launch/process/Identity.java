@@ -42,7 +42,7 @@ record Identity(SessionId id, long pid, long start, String boot, int uid) {
     static Identity of(Handle handle) {
         require(
                 handle.launcher().equals(LAUNCHER) && handle.version() == VERSION,
-                "expected a stored process reference from the " + LAUNCHER + " launcher, version " + VERSION
+                "the stored process reference has the wrong launcher or version: expected " + LAUNCHER + " " + VERSION
                         + ", but got " + handle.launcher() + " " + handle.version());
         Map<String, String> fields = handle.fields();
         return new Identity(
@@ -55,7 +55,7 @@ record Identity(SessionId id, long pid, long start, String boot, int uid) {
 
     private static String field(Map<String, String> fields, String name) {
         String value = fields.get(name);
-        require(value != null, "the session's stored process reference is missing the field " + name);
+        require(value != null, "Carrel's record of the session's process is missing the field " + name);
         return value == null ? "" : value;
     }
 

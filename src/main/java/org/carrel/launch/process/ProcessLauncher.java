@@ -165,8 +165,8 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
         List<String> argv = new ArrayList<>();
         if (spec.port().isPresent()) {
             if (!(spec.endpoint() instanceof Endpoint.Unix(var socket)))
-                throw new LaunchException("the session's address must be a Unix socket, which Carrel uses to"
-                        + " relay connections to the app's port, but the address is " + spec.endpoint());
+                throw new LaunchException("Carrel needs a Unix socket to relay connections to"
+                        + " the app's port, but the session's address is " + spec.endpoint());
             argv.add("perl");
             argv.addAll(PortRelay.script(socket, spec.port().getAsInt()));
         }
@@ -284,7 +284,7 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
         Identity identity = Identity.of(handle);
         if (!identity.id().equals(id))
             throw new IOException(
-                    "the stored process reference belongs to session " + identity.id() + ", not to session " + id);
+                    "Carrel's record of the process belongs to session " + identity.id() + ", not to session " + id);
         processControl.clean(identity);
     }
 
@@ -297,9 +297,9 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
     public String isolation() {
         return processControl.apart()
                 ? "each user's sessions run under a separate system user ID"
-                : "all sessions run as the same system user, so users who start apps"
-                        + " on this node must trust each other. Also, every user of this"
-                        + " machine can connect to any app that listens on a {port}";
+                : "all sessions run as the same system user, so users who start apps on"
+                        + " this node must trust each other. Also, if an app listens on a TCP port"
+                        + " ({port}), every user of this machine can connect to the app";
     }
 
     @Override

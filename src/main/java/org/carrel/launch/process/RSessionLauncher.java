@@ -84,8 +84,8 @@ public final class RSessionLauncher implements Launcher {
             String id = handle.fields().get("session");
             String uid = handle.fields().get("uid");
             if (!handle.launcher().equals(NAME) || handle.version() != VERSION || id == null || uid == null)
-                throw new IllegalArgumentException("expected a session that was started by the " + NAME
-                        + " launcher, but this session was started by the launcher " + handle.launcher());
+                throw new IllegalArgumentException("this session belongs to the wrong launcher: expected " + NAME
+                        + ", but got " + handle.launcher());
             return new Of(new SessionId(id), Integer.parseInt(uid));
         }
     }
@@ -252,9 +252,9 @@ public final class RSessionLauncher implements Launcher {
                 && isRoots(path)
                 && !directories.rservers().contains(path);
         return unknown
-                ? Optional.of("Carrel cannot access the socket in the app's `rserver` setting, because the socket"
-                        + " was added after Carrel started. Carrel gains access to these sockets only at"
-                        + " startup, while running as root. Run `carrel upgrade`, or restart Carrel")
+                ? Optional.of("Carrel cannot access the socket of RStudio Server, because the app's"
+                        + " `rserver` setting was changed after Carrel started. Carrel can gain access"
+                        + " to the socket only at startup. Run `carrel upgrade`, or restart Carrel")
                 : Optional.empty();
     }
 

@@ -211,7 +211,7 @@ final class RserverGate implements Closeable {
             Path held = Path.of("/proc/self/fd/" + pinned);
             if ((int) Files.getAttribute(held, "unix:uid") != 0)
                 throw new IOException(
-                        "the socket is not owned by root, so it does not belong to the system's RStudio Server");
+                        "the socket is not owned by root, so it cannot be the socket of the system's RStudio Server");
             return SocketChannel.open(UnixDomainSocketAddress.of(held));
         } finally {
             NativeCalls.unpin(pinned);

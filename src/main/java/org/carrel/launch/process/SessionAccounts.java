@@ -102,9 +102,10 @@ record SessionAccounts(AccountRule rule, Uids uids, Path homes) {
                     + ", but that account does not exist on this node; create the account, or change the setting");
         if (account.isPresent() && !account.get().isPersons())
             throw new IOException("the account " + name.get() + " has uid "
-                    + account.get().uid()
-                    + ", which is outside the range for regular users (UID_MIN in /etc/login.defs, at least "
-                    + SystemAccounts.LEAST_UID + "); assign a different account to " + user + " in sessions.accounts");
+                    + account.get().uid() + ", which is outside the range for regular users. The uid must be at least "
+                    + SystemAccounts.LEAST_UID
+                    + " and not below UID_MIN in /etc/login.defs; assign a different account to " + user
+                    + " in sessions.accounts");
         return account;
     }
 }

@@ -70,8 +70,8 @@ final class StartsLock implements AutoCloseable {
         try (FileLock lock = all()) {
             if (lock == null)
                 log.warn(
-                        "another privileged starter is still starting sessions after"
-                                + " a wait of {}; scanning for running sessions anyway",
+                        "another privileged starter has not finished starting its"
+                                + " sessions within {}; scanning for running sessions anyway",
                         PATIENCE);
             return look.run();
         } finally {
@@ -96,7 +96,7 @@ final class StartsLock implements AutoCloseable {
         boolean alone = false;
         try {
             alone = here.writeLock().tryLock(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-            if (!alone) log.warn("some sessions are still starting after a wait of {}; shutting down anyway", PATIENCE);
+            if (!alone) log.warn("some sessions have not finished starting within {}; shutting down anyway", PATIENCE);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

@@ -71,8 +71,8 @@ final class Uids {
             uids = read(copy.get());
         } catch (IOException | IllegalArgumentException damaged) {
             log.warn(
-                    "could not read the local copy of the uid assignments; users' uids"
-                            + " are unknown until this file can be read file={} because={}",
+                    "could not read this node's copy of the file that maps users to uids; the"
+                            + " uids are unknown until the file can be read file={} because={}",
                     file,
                     damaged.toString());
         }
@@ -88,7 +88,8 @@ final class Uids {
             if (Files.notExists(copy.get()) || !Arrays.equals(Files.readAllBytes(copy.get()), text))
                 AtomicFile.replace(copy.get(), text, "rw-r--r--");
         } catch (IOException full) {
-            log.warn("could not write the local copy of the uid assignments because={}", full.toString());
+            log.warn(
+                    "could not write this node's copy of the file that maps users to uids because={}", full.toString());
         }
     }
 

@@ -94,8 +94,7 @@ public final class OwnershipKeeper implements AutoCloseable {
             Thread.currentThread().interrupt();
         } catch (IOException full) {
             log.error(
-                    "could not write the file that records which user this machine is assigned to cause=\"{}\"",
-                    full.toString());
+                    "could not write the file that records this machine's assigned user cause=\"{}\"", full.toString());
         }
     }
 

@@ -160,7 +160,7 @@ public final class LocalToolchain implements Toolchain {
         throw new PublishRefusal(
                 400,
                 tool.tool() + " on this node is missing " + String.join(", ", lacking)
-                        + ", which the app's build used; run: apt-get install "
+                        + ", which the app was built with; run: apt-get install "
                         + lacking.stream()
                                 .map(isR ? RLibrary::debian : PythonLibrary::debian)
                                 .collect(Collectors.joining(" ")));

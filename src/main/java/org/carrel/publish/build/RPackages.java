@@ -69,8 +69,8 @@ final class RPackages {
         if (!underWay.add(name) || underWay.size() > DEPTH_MOST)
             throw new PublishRefusal(
                     400,
-                    "these packages have circular or too deeply nested dependencies: " + String.join(", ", underWay)
-                            + "; regenerate the app's package list");
+                    "the dependencies of these packages are circular or too deeply nested: "
+                            + String.join(", ", underWay) + "; regenerate the app's package list");
         if (provided.size() > 2 * RLock.PACKAGES_MOST)
             throw new PublishRefusal(
                     413,
@@ -226,7 +226,7 @@ final class RPackages {
 
     private static PublishRefusal nowhere(String shown, String name, Repositories repositories) {
         String where = repositories.addresses().isEmpty()
-                ? "the repositories configured for R on the server"
+                ? "the server's configured R repositories"
                 : String.join(", ", repositories.addresses()).replaceAll("//[^/]*@", "//");
         return new PublishRefusal(
                 400,
@@ -240,7 +240,7 @@ final class RPackages {
         String kind = wanted.from() instanceof RPackage.Elsewhere(var it) && !it.isEmpty() ? it : "unknown";
         return new PublishRefusal(
                 400,
-                "the R package " + wanted + " was installed from a source that the server cannot download from (" + kind
+                "the R package " + wanted + " was installed from a source that is not available to the server (" + kind
                         + "). On your computer, reinstall the package from a"
                         + " repository or a public GitHub commit. Then publish again");
     }

@@ -60,7 +60,7 @@ class GpusTest {
         assertThat(node.begin("cy", "desk"))
                 .isInstanceOfSatisfying(
                         NodeAnswer.Full.class,
-                        full -> assertThat(full.shortage()).contains("the session needs 1 GPU (0 of 2 free)"));
+                        full -> assertThat(full.shortage()).contains("the session needs 1 GPU (available: 0 of 2)"));
         SessionId ada = of("ada").id();
         node.on(new NodeEvent.NotLaunched(ada, new End.Failed("broken", List.of())));
         node.begin("cy", "desk");

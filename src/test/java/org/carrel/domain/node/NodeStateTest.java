@@ -112,7 +112,8 @@ class NodeStateTest {
                 .isInstanceOfSatisfying(
                         NodeAnswer.Full.class,
                         full -> assertThat(full.shortage())
-                                .startsWith("n1 is full: the session needs 1.0 GiB of memory (0 MiB of 4.0 GiB free)"));
+                                .startsWith(
+                                        "n1 is full: the session needs 1.0 GiB of memory (available: 0 MiB of 4.0 GiB)"));
     }
 
     @Test
@@ -125,14 +126,16 @@ class NodeStateTest {
         cores.demand = new Resources(5000, NodeDesk.GIB);
         cores.granted("ada", "desk");
         assertThat(((NodeAnswer.Full) cores.begin("ben", "desk")).shortage())
-                .contains("needs 5 cores (3 cores of 8 cores free)");
+                .contains("needs 5 cores (available: 3 cores of 8 cores)");
     }
 
     @Test
     void guests_take_room_and_are_told_of_when_there_is_none() {
         node.on(new NodeEvent.Measured(new Guests(2, new Resources(300, 3 * NodeDesk.GIB + 1))));
         assertThat(((NodeAnswer.Full) node.begin("ada", "desk")).shortage())
-                .contains("needs 1.0 GiB of memory (1023 MiB of 4.0 GiB free)", "2 guests are also using this server");
+                .contains(
+                        "needs 1.0 GiB of memory (available: 1023 MiB of 4.0 GiB)",
+                        "2 guests are also using this server");
         node.on(new NodeEvent.Measured(Guests.NONE));
         SessionId id = node.ready("ada", "desk");
         node.on(new NodeEvent.Measured(new Guests(20, new Resources(9000, 9 * NodeDesk.GIB))));

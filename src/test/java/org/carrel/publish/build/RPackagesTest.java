@@ -72,7 +72,7 @@ class RPackagesTest implements RSupply {
         assertThatThrownBy(() -> provide(one("a 1", new RPackage.Elsewhere("local"))))
                 .hasMessageContaining("(local)");
         assertThatThrownBy(() -> provide(one("a 1", CRAN, "Imports", "b"), one("b 1", CRAN, "Depends", "a")))
-                .hasMessageContaining("circular or too deeply nested dependencies: a, b");
+                .hasMessageContaining("are circular or too deeply nested: a, b");
     }
 
     private static RPackage one(String named, RPackage.From from, String... field) {
