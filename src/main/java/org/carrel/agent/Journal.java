@@ -138,19 +138,13 @@ final class Journal {
                             + " assumes that the node is starting for the first time file={}",
                     epochFile);
         } catch (IOException | NumberFormatException e) {
-            log.warn(
-                    "could not read the file that counts this node's restarts file={} cause={}",
-                    epochFile,
-                    e.toString());
+            log.warn("could not read this node's restart counter file file={} cause={}", epochFile, e.toString());
         }
         try {
             AtomicFile.replace(epochFile, Long.toString(before + 1).getBytes(StandardCharsets.US_ASCII));
         } catch (IOException e) {
             unwritten.accept(e);
-            log.warn(
-                    "could not write the file that counts this node's restarts file={} cause={}",
-                    epochFile,
-                    e.toString());
+            log.warn("could not write this node's restart counter file file={} cause={}", epochFile, e.toString());
         }
         return before + 1;
     }

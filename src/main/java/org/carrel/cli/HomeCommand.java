@@ -55,13 +55,13 @@ final class HomeCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "[USER | move USER NODE | restore USER]",
             arity = "0..3",
-            description = "The user whose home directory you want to show, move or restore."
-                    + " Without arguments, the command lists all home directories.")
+            description = "Name of the user whose home directory you want to show, move or"
+                    + " restore. Without arguments, the command lists all home directories.")
     List<String> words = List.of();
 
     @Option(
             names = "--without-files",
-            description = "With `move`, give the user an empty home directory instead of copying"
+            description = "Make `move` give the user an empty home directory instead of copying"
                     + " their files. Use this option when the old node is permanently gone.")
     boolean withoutFiles;
 

@@ -105,7 +105,7 @@ final class PublishCommand implements Callable<Integer> {
 
     @Option(
             names = "--dry-run",
-            description = "Show the target app and the files that would be uploaded, without changing anything.")
+            description = "Show which app would be published and which files would be uploaded. Nothing is changed.")
     boolean dryRun;
 
     PublishCommand(CommandEnvironment environment) {
@@ -140,8 +140,8 @@ final class PublishCommand implements Callable<Integer> {
             if (!variable.matches("[A-Za-z_][A-Za-z0-9_]*"))
                 throw new Failure(
                         Exit.USAGE,
-                        "--env accepts only a variable name, not a value, because other users"
-                                + " can see command lines. Export the variable, then use --env NAME.");
+                        "--env accepts only a variable name, not a value, because other users of this"
+                                + " computer can see your command line. Export the variable, then use --env NAME.");
             String value = environment.environment().get(variable);
             if (value == null)
                 throw new Failure(

@@ -62,9 +62,9 @@ final class TunnelCommand implements Callable<Integer> {
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "File that contains the token. By default, the token comes from"
-                    + " CARREL_TOKEN_FILE, CARREL_TOKEN or ~/.config/carrel/token, in"
-                    + " that order. The file is read again for each connection.")
+            description = "File that contains the token. By default, the command looks for a"
+                    + " token in CARREL_TOKEN_FILE, then CARREL_TOKEN, then"
+                    + " ~/.config/carrel/token. The file is read again for each connection.")
     Optional<Path> tokenFile = Optional.empty();
 
     @Option(

@@ -69,8 +69,8 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--password",
             paramLabel = "P",
-            description = "Password for all demo accounts (default: four random words, which the"
-                    + " demo prints). Use `-` to read the password from standard input.")
+            description = "Password for all demo accounts (default: four random words, printed at"
+                    + " startup). Use `-` to read the password from standard input.")
     private @Nullable String password;
 
     @Option(
@@ -95,7 +95,7 @@ public final class DemoCommand implements Callable<Integer> {
             names = "--node",
             paramLabel = "I",
             hidden = true,
-            description = "Run this process as an additional demo node. The value is the node's number (2 or higher).")
+            description = "Run this process as an additional node of the demo, with this node number (2 or higher).")
     private int node = 1;
 
     @Option(

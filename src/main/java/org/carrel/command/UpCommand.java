@@ -53,7 +53,8 @@ public final class UpCommand implements Callable<Integer> {
             names = "--end-sessions",
             description = {
                 "When Carrel stops, also stop its sessions and leave the cluster. Use this option in a container.",
-                "The setting `drain` determines how long Carrel waits for open Rserve connections to finish."
+                "The setting `drain` specifies how long Carrel waits for"
+                        + " open Rserve connections to close before it stops."
             })
     private boolean endSessions;
 

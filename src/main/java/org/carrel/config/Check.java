@@ -283,8 +283,8 @@ public final class Check {
 
     private static String summary(Settings settings, List<App> apps) {
         String origins = settings.contentDomain()
-                .map(domain -> "each session has its own origin under *." + domain)
-                .orElse("path mode: all sessions share the portal's origin, which is safe only for trusted apps");
+                .map(domain -> "each session has its own host name under *." + domain)
+                .orElse("path mode: all sessions use the portal's host name, which is safe only for trusted apps");
         return "  listens on "
                 + String.join(
                         ", ", settings.listen().stream().map(Object::toString).toList()) + "\n  "

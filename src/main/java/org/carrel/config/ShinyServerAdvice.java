@@ -11,8 +11,8 @@ import org.carrel.config.ShinyServerText.Directive;
 
 /// What is told of each directive that isn't carried over, or not wholly.
 final class ShinyServerAdvice {
-    static final String NO_LIST = "apps have new URLs (/app/NAME). Anonymous visitors do not see a list of apps,"
-            + " so share the new links or redirect the old URLs in a reverse proxy";
+    static final String NO_LIST = "apps have new URLs (/app/NAME). Anonymous visitors do not see a list of apps."
+            + " Give them the new links, or redirect the old URLs in a reverse proxy";
     static final String FRAMES = "other sites can embed an app only if they are listed in the app's `embed` setting";
     static final String ERRORS = "users now see an app's full R error messages; to hide the messages as"
             + " before, set `options(shiny.sanitize.errors = TRUE)` in the app";
@@ -63,7 +63,7 @@ final class ShinyServerAdvice {
             Map.entry(
                     "app_idle_timeout",
                     "was not imported: the R process stops one minute after the last visitor"
-                            + " leaves; to keep a process ready, set `warm: {min-free: 1}` for the app"),
+                            + " leaves. To keep a process ready, set `warm: {min-free: 1}` for the app"),
             Map.entry("http_keepalive_timeout", "was not imported: use limits.keep-alive instead"),
             Map.entry("sockjs_heartbeat_delay", SOCKJS),
             Map.entry("sockjs_disconnect_delay", SOCKJS),

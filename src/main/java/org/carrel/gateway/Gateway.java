@@ -214,8 +214,8 @@ public final class Gateway implements Departure.Leaving, AutoCloseable {
         List<Listening> duplicates = new ArrayList<>();
         for (Channel listener : listeners) {
             if (!(listener instanceof UnixChannel unix))
-                throw new IOException("a hot restart requires native epoll, which is not"
-                        + " available; stop Carrel and start it again instead");
+                throw new IOException("Carrel cannot restart without downtime, because native epoll is"
+                        + " not available; stop Carrel and start it again instead");
             duplicates.add(new Listening(
                     (InetSocketAddress) listener.localAddress(),
                     Sockets.of(unix).getFirst()));

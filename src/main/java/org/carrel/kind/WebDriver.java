@@ -108,8 +108,8 @@ public final class WebDriver implements KindDriver {
         if (uses(app, SOCKET) && uses(app, PORT))
             return Optional.of("the setting `command` contains both {socket} and {port}; use only one of them");
         if (ownPort(app).isPresent() && !installedPrograms.has("perl"))
-            return Optional.of("Perl is not installed. Carrel needs Perl to keep other users from connecting"
-                    + " to the app's port; install perl, or make the app listen on {socket}");
+            return Optional.of("Perl is not installed. Carrel needs Perl to block other users from the"
+                    + " app's port; install perl, or make the app listen on {socket}");
         if (app.directory().isPresent()
                 && !Files.isDirectory(Path.of(app.directory().get())))
             return Optional.of("directory not found: " + app.directory().get());

@@ -104,7 +104,7 @@ final class ServiceLaunch {
             Optional<Metadata> said = change(node, Metadata.Change.NOTHING);
             if (said.isEmpty()) {
                 silent.add(node);
-                say(What.SILENT, node, "is not responding; any replica on that node is not counted");
+                say(What.SILENT, node, "is not responding; replicas on that node are not counted");
             }
             if (said.map(ServiceMetadata::wanted).orElse(Set.of()).contains(app)) running.add(node);
             return true;

@@ -327,8 +327,8 @@ public final class ManagedPools implements Pools, AutoCloseable {
             pool(settings.name()).manager().rule(rules).get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | CancellationException | TimeoutException busy) {
             log.warn(
-                    "could not apply the manual change to the pool immediately;"
-                            + " the change will take effect later pool={} cause=\"{}\"",
+                    "could not apply an administrator's change to the pool"
+                            + " immediately; the change will take effect later pool={} cause=\"{}\"",
                     settings.name(),
                     busy.toString());
         }

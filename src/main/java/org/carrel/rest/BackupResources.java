@@ -43,8 +43,8 @@ final class BackupResources {
                 Route.get(
                                 ApiWords.BACKUPS + "/{id}/{piece}",
                                 "getBackupPiece",
-                                "Download the next piece of a backup, or retry the previous"
-                                        + " piece. This request must be sent to a node's local socket")
+                                "Download one piece of a backup. You can request the next piece, or the"
+                                        + " previous piece again. This request must be sent to a node's local socket")
                         .to(Access.ADMIN)
                         .answers(
                                 200,

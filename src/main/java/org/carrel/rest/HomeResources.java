@@ -225,7 +225,7 @@ final class HomeResources {
 
     private Answer move(ApiCall apiCall) throws IOException, InterruptedException {
         if (own.isEmpty())
-            throw apiCall.refuse(409, "home directories are shared by all nodes and do not need to be moved");
+            throw apiCall.refuse(409, "home directories do not need to be moved, because all nodes share them");
         Owner user = user(apiCall);
         mustBeKnown(apiCall, user);
         HomeMoveRequest wanted = apiCall.body(HomeMoveRequest.class);

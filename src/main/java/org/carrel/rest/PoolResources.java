@@ -73,7 +73,7 @@ final class PoolResources {
                         202,
                         new Shape.Record(PoolInfo.class),
                         "the change has started; the response contains the current state of the pool")
-                .fails(404, "the pool does not exist, or the pool has no such machine slot")
+                .fails(404, "the pool or the machine slot does not exist")
                 .fails(503, "the node that manages the machine pool is not responding");
     }
 

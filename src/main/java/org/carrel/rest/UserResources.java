@@ -101,7 +101,8 @@ final class UserResources {
                         .answers(
                                 204,
                                 new Shape.Nothing(),
-                                "the user must sign in again; the user's tokens and running app sessions are not affected")
+                                "the user was signed out of all browsers; their"
+                                        + " tokens and running app sessions are not affected")
                         .fails(404, "the user does not exist")
                         .by(this::signOut),
                 Route.post(

@@ -60,7 +60,8 @@ final class FrontGauges {
                         "Time that a client waits after connecting until it is assigned to a service replica",
                         of,
                         TIMES),
-                metrics.times("carrel_front_answer", "Time from a request to the start of its response", of, TIMES));
+                metrics.times(
+                        "carrel_front_answer", "Time between a request and the first byte of its response", of, TIMES));
         for (Ended why : Ended.values())
             metrics.counter(
                     "carrel_front_ended",

@@ -382,7 +382,7 @@ public final class Server implements AutoCloseable {
                 time));
         metrics.gauge(
                 "carrel.placements",
-                "Session start requests that are in progress or waiting",
+                "Number of requests to start a session that are in progress or waiting",
                 Map.of(),
                 placements::size);
         agent.keepWarm(placements::warm);

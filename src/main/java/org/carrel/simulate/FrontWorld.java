@@ -204,7 +204,7 @@ final class FrontWorld {
                 Invariants.fail(
                         "rest",
                         "replica " + copy.number
-                                + " is not idle at the end of the run: either it has open connections ("
+                                + " is still busy at the end of the simulation: either it has open connections ("
                                 + copy.gate.connections() + "), or a TCP listener is still waiting for it");
     }
 }

@@ -160,7 +160,7 @@ final class Invariants {
                                     "P7",
                                     reserve.key() + " was started on node " + agent.host.name + " by gateway "
                                             + gateway.number
-                                            + ", although the gateway knew that the session was already running on node "
+                                            + ". That gateway knew that the session was already running on node "
                                             + other.name);
     }
 
@@ -245,7 +245,7 @@ final class Invariants {
                 if (click.isOpen() && !(click.stage() instanceof PlacementStage.InLine))
                     fail(
                             "rest",
-                            click.wanted().key() + " did not finish by the end of the run: it is in stage "
+                            click.wanted().key() + " did not finish by the end of the simulation: it is in stage "
                                     + click.stage() + " on gateway " + gateway.number);
         List<String> pending = new ArrayList<>();
         for (SimulatedAgent agent : world.agents)

@@ -183,8 +183,8 @@ final class PoolInvariants {
                         .isEmpty())
                     fail(
                             "P14",
-                            "the usage ledger does not match what happened: the ledger contains " + entered
-                                    + ", but the machine's actual run was " + run);
+                            "the usage ledger is wrong: the ledger contains " + entered
+                                    + ", but the machine's actual usage was " + run);
             }
     }
 }

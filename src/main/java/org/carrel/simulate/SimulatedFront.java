@@ -240,8 +240,8 @@ final class SimulatedFront {
         if (balancerState.waiting() > 0 || !words.isEmpty())
             Invariants.fail(
                     "rest",
-                    "TCP listener " + number
-                            + " still has waiting clients or unanswered connection requests at the end of the run: "
-                            + balancerState.waiting() + ", " + words);
+                    "TCP listener " + number + " still has waiting clients or unanswered"
+                            + " connection requests at the end of the simulation: " + balancerState.waiting() + ", "
+                            + words);
     }
 }

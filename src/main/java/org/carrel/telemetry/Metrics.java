@@ -127,7 +127,7 @@ public final class Metrics implements AutoCloseable {
 
     void started(AppId app, Duration took) {
         Timer.builder("carrel.session.start")
-                .description("Time from the request until the session is ready")
+                .description("Time that a session takes to become ready after it is requested")
                 .tag("app", app.value())
                 .serviceLevelObjectives(START_BUCKETS)
                 .register(registry)

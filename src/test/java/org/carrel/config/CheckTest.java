@@ -135,7 +135,7 @@ class CheckTest {
         assertThat(text(outcome)).isEqualTo("""
                 carrel.yaml: 0 errors, 0 warnings
                   listens on 127.0.0.1:8080
-                  each session has its own origin under *.localhost
+                  each session has its own host name under *.localhost
                   node n1 provides 7372M of memory and 4.0 cores for at most 100 sessions
                   apps: tool (web)
                   audit log: state/audit/audit.jsonl

@@ -157,7 +157,8 @@ class PublishedPageTest {
         assertUsable(ada, "audience");
         ada.locator("#audience-users").fill("Ben");
         submit();
-        assertThat(ada.locator("main")).containsText("Until an administrator trusts this app");
+        assertThat(ada.locator("main"))
+                .containsText("An administrator must trust this app before other users can open it");
         assertUsable(ada, "app");
 
         Page admin = signedIn("admin", "fr");

@@ -30,7 +30,7 @@ final class PendingUsers {
             require(
                     processesPerUser >= 1 && processesPerUser <= 1_000,
                     "the number of processes per user must be from 1 to 1000, not " + processesPerUser);
-            require(life.isPositive(), "the expiry time of a pending MAAT request must be greater than 0");
+            require(life.isPositive(), "the timeout for a pending Maât request must be greater than 0");
         }
     }
 

@@ -25,7 +25,7 @@ public record MembershipClaim(
                 cluster.length() <= 40 && !address.isEmpty() && address.length() <= 300,
                 "invalid membership information: the node's address is"
                         + " empty or too long, or the cluster ID is too long");
-        require(run.length() <= 64, "a run ID can have at most 64 characters");
+        require(run.length() <= 64, "the ID of a node's current process can have at most 64 characters");
     }
 
     /// this run, apart from the one before at the same address

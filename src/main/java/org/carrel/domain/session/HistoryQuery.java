@@ -24,7 +24,7 @@ public record HistoryQuery(
     public static final Instant LATEST = Instant.parse("9999-01-01T00:00:00Z");
 
     public HistoryQuery {
-        require(most >= 1 && most <= MOST, "a history query must request 1 to " + MOST + " sessions");
+        require(most >= 1 && most <= MOST, "a query of the session history must request 1 to " + MOST + " sessions");
     }
 
     /// Whenever they began.

@@ -38,9 +38,11 @@ public record UsageQuery(By by, List<Instant> edges, boolean machines, Optional<
         edges = List.copyOf(edges);
         require(
                 edges.size() >= 2 && edges.size() <= EDGES_MOST,
-                "a report must cover 1 to 1000 intervals, not " + (edges.size() - 1));
+                "a usage report must cover 1 to 1000 intervals, not " + (edges.size() - 1));
         for (int i = 1; i < edges.size(); i++)
-            require(edges.get(i - 1).isBefore(edges.get(i)), "each interval of a report must end after it starts");
+            require(
+                    edges.get(i - 1).isBefore(edges.get(i)),
+                    "each interval of a usage report must end after it starts");
     }
 
     public Instant from() {

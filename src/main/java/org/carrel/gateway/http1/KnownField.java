@@ -110,7 +110,7 @@ public enum KnownField {
     static {
         if (values().length > Long.SIZE)
             throw new IllegalStateException(
-                    "internal error: the header bit mask is too small for all known header names");
+                    "internal error: there are more known header names than bits in the mask that tracks them");
         for (KnownField knownField : values()) for (String name : knownField.names) put(name, knownField);
         for (String name : ALLOWED) put(name, OTHER);
     }

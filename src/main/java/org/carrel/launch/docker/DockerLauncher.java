@@ -348,8 +348,8 @@ public final class DockerLauncher implements Launcher {
         } catch (IOException silent) {
             if (!isSilent)
                 log.warn(
-                        "container engine is not responding; Carrel assumes that the"
-                                + " sessions in containers are still running cause={}",
+                        "the container engine is not responding; Carrel assumes that"
+                                + " the sessions in containers are still running cause={}",
                         silent.toString());
             isSilent = true;
             return new Life.Alive();

@@ -140,8 +140,8 @@ final class RserverGate implements Closeable {
                     SocketChannel asker = from.accept();
                     if (!room.tryAcquire()) {
                         log.warn(
-                                "refused a connection to RStudio Server because Carrel's"
-                                        + " relay has reached its connection limit connections={}",
+                                "refused a connection to RStudio Server because Carrel is already"
+                                        + " relaying the maximum number of connections connections={}",
                                 MOST_CONNECTIONS);
                         asker.close();
                         continue;

@@ -108,8 +108,8 @@ final class SessionNames {
             trial.addAll(List.of("mount", "--bind", file, file));
             possible = Optional.of(run(trial) == 0);
             if (!possible.get())
-                log.info("programs inside sessions will see numeric uids instead of user"
-                        + " names, because this machine does not allow bind mounts");
+                log.info("this machine does not allow bind mounts, so programs inside"
+                        + " sessions will show numeric uids instead of user names");
         }
         return possible.get();
     }

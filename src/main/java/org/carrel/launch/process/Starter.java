@@ -240,8 +240,8 @@ final class Starter implements AutoCloseable {
             }
             case Ask.HungFiles() -> new Told.HungFiles(hands.userFiles().hungFiles());
             case Ask.Engine() ->
-                throw new IllegalStateException("internal error: the privileged starter passed a"
-                        + " container engine request to the wrong handler");
+                throw new IllegalStateException("internal error: a request for the container engine"
+                        + " reached the wrong handler in the privileged starter");
         };
     }
 
