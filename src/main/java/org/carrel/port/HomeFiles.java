@@ -13,9 +13,10 @@ public interface HomeFiles {
     /// @throws IOException when not everything could be read; what was written is of no use then
     void pack(Owner user, OutputStream to) throws IOException, InterruptedException;
 
-    /// The same while somebody works there: a file that changes meanwhile is in it as it was read, and named in the
-    /// log.
-    void packInUse(Owner user, OutputStream to) throws IOException, InterruptedException;
+    /// The same for a backup, while the user may be working. A file that changes meanwhile is included as it was read,
+    /// and is named in the log. A file that cannot be read is left out.
+    /// @return a message for each file that was left out; the list is shortened if there are many
+    List<String> packInUse(Owner user, OutputStream to) throws IOException, InterruptedException;
 
     /// Who has a home here.
     List<Owner> present() throws IOException;

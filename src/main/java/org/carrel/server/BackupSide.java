@@ -126,10 +126,9 @@ final class BackupSide implements NodeBackup.Source, AutoCloseable {
             throw new IOException("the backup of this node has no part named " + name);
         HomeFiles files = homes.get();
         Owner owner = PartNames.ownerOf(name).orElseThrow();
-        return to -> {
-            files.packInUse(owner, to);
-            return List.of();
-        };
+        return to -> files.packInUse(owner, to).stream()
+                .map(message -> "could not read in the home directory of " + owner + ": " + message)
+                .toList();
     }
 
     private Part files() {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 import org.carrel.domain.user.Owner;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.carrel.launch.process.SystemAccounts.Account;
@@ -109,26 +110,31 @@ final class LocalHomeFiles implements HomeFiles {
 
     @Override
     public void pack(Owner user, OutputStream to) throws IOException, InterruptedException {
-        pack(user, to, 0);
-    }
-
-    @Override
-    public void packInUse(Owner user, OutputStream to) throws IOException, InterruptedException {
-        pack(user, to, FILES_CHANGED);
-    }
-
-    /// @param worst of tar's exit codes with which its archive is taken
-    private void pack(Owner user, OutputStream to, int worst) throws IOException, InterruptedException {
         Path home = at(user);
         if (!Files.isDirectory(home, LinkOption.NOFOLLOW_LINKS)) return;
         try (UserProgram tar = tar(user, List.of("--create", "--sparse", "--file=-", "--directory=" + home, "."))) {
             tar.output().transferTo(to);
-            String otherwise = "could not read all files of the user " + user;
+            tar.end("could not read all files of the user " + user);
+        }
+    }
+
+    @Override
+    public List<String> packInUse(Owner user, OutputStream to) throws IOException, InterruptedException {
+        Path home = at(user);
+        if (!Files.isDirectory(home, LinkOption.NOFOLLOW_LINKS)) return List.of();
+        UnreadableFiles unreadable = new UnreadableFiles();
+        List<String> arguments =
+                List.of("--create", "--sparse", "--ignore-failed-read", "--file=-", "--directory=" + home, ".");
+        try (UserProgram tar = tar(user, arguments, unreadable)) {
+            tar.output().transferTo(to);
+            String otherwise = "could not read the files of the user " + user;
             int status = tar.status(otherwise);
-            if (status > worst) throw tar.failure(otherwise, status);
+            if (status > FILES_CHANGED) throw tar.failure(otherwise, status);
             if (status != 0)
                 log.info("some of a user's files changed while tar was reading them tar_output=\"{}\"", tar.said());
+            tar.awaitErrorLines();
         }
+        return unreadable.messages();
     }
 
     @Override
@@ -207,9 +213,13 @@ final class LocalHomeFiles implements HomeFiles {
     }
 
     private UserProgram tar(Owner user, List<String> arguments) throws IOException {
+        return tar(user, arguments, _ -> {});
+    }
+
+    private UserProgram tar(Owner user, List<String> arguments, Consumer<String> errorLines) throws IOException {
         List<String> command = new ArrayList<>(List.of("/bin/tar"));
         command.addAll(arguments);
         return UserProgram.start(
-                apart ? OptionalInt.of(owners.of(user).uid()) : OptionalInt.empty(), command, Map.of());
+                apart ? OptionalInt.of(owners.of(user).uid()) : OptionalInt.empty(), command, Map.of(), errorLines);
     }
 }

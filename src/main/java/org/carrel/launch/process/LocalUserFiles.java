@@ -226,9 +226,9 @@ final class LocalUserFiles implements UserFiles {
     }
 
     @Override
-    public void packInUse(Owner user, OutputStream to) throws IOException, InterruptedException {
+    public List<String> packInUse(Owner user, OutputStream to) throws IOException, InterruptedException {
         answers(user);
-        homes.packInUse(user, to);
+        return homes.packInUse(user, to);
     }
 
     @Override

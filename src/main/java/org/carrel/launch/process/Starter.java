@@ -180,8 +180,8 @@ final class Starter implements AutoCloseable {
             case Ask.Homes() -> new Told.FoundHomes(hands.userFiles().present());
             case Ask.Pack(var user, var inUse) ->
                 talk(asker, patience, (from, to) -> {
-                    if (inUse) hands.userFiles().packInUse(user, to);
-                    else hands.userFiles().pack(user, to);
+                    if (inUse) return new Told.Packed(hands.userFiles().packInUse(user, to));
+                    hands.userFiles().pack(user, to);
                     return new Told.Done();
                 });
             case Ask.Unpack(var user) -> {

@@ -37,12 +37,14 @@ record StarterUserFiles(StarterConnection starter) implements UserFiles {
 
     @Override
     public void pack(Owner user, OutputStream to) throws IOException {
-        pack(new Ask.Pack(user, false), to);
+        StarterConnection.done(pack(new Ask.Pack(user, false), to));
     }
 
     @Override
-    public void packInUse(Owner user, OutputStream to) throws IOException {
-        pack(new Ask.Pack(user, true), to);
+    public List<String> packInUse(Owner user, OutputStream to) throws IOException {
+        Told told = pack(new Ask.Pack(user, true), to);
+        if (told instanceof Told.Packed(var unreadable)) return unreadable;
+        throw StarterConnection.unasked(told);
     }
 
     @Override
@@ -52,11 +54,11 @@ record StarterUserFiles(StarterConnection starter) implements UserFiles {
         throw StarterConnection.unasked(told);
     }
 
-    private void pack(Ask.Pack what, OutputStream to) throws IOException {
-        StarterConnection.done(starter.exchange(what, (channel, patience) -> {
+    private Told pack(Ask.Pack what, OutputStream to) throws IOException {
+        return starter.exchange(what, (channel, patience) -> {
             ChunkedBytes.read(channel, patience, to);
             return StarterConnection.told(channel);
-        }));
+        });
     }
 
     @Override

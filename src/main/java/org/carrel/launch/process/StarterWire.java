@@ -98,7 +98,8 @@ final class StarterWire {
         RECEIVED,
         REFUSED,
         FAILED,
-        FOUND_HOMES
+        FOUND_HOMES,
+        PACKED
     }
 
     // ---- messages
@@ -269,6 +270,10 @@ final class StarterWire {
                     begin(out, Answer.HUNG_FILES).writeInt(all.size());
                     for (String path : all) write(out, path);
                 }
+                case Told.Packed(var unreadable) -> {
+                    begin(out, Answer.PACKED).writeInt(unreadable.size());
+                    for (String message : unreadable) write(out, message);
+                }
                 case Told.Received(var isAnything, var missing) -> {
                     begin(out, Answer.RECEIVED).writeBoolean(isAnything);
                     write(out, missing);
@@ -295,6 +300,7 @@ final class StarterWire {
                 new Told.Furnished(new Boxes.Box(
                         in.getInt(), in.getInt(), list(in, ByteBuffer::getInt), yes(in), text(in), text(in)));
             case HUNG_FILES -> new Told.HungFiles(list(in, StarterWire::text));
+            case PACKED -> new Told.Packed(list(in, StarterWire::text));
             case RECEIVED -> new Told.Received(yes(in), text(in));
             case REFUSED -> new Told.Refused(text(in));
             case FAILED -> new Told.Failed(text(in));

@@ -184,6 +184,13 @@ final class StarterWords {
         /// @param missing    as of `ReplicaFiles.receive`
         record Received(boolean isAnything, String missing) implements Told {}
 
+        /// @param unreadable as `HomeFiles.packInUse` returns them
+        record Packed(List<String> unreadable) implements Told {
+            public Packed {
+                unreadable = List.copyOf(unreadable);
+            }
+        }
+
         /// @param sentence for the user: it could not be started
         record Refused(String sentence) implements Told {}
 

@@ -178,9 +178,27 @@ abstract class ProcessContract extends LauncherContract {
         Await.until("the home is there", () -> homes.present().equals(List.of(ADA)));
         for (int times = 0; times < 3; times++) {
             ByteArrayOutputStream packed = new ByteArrayOutputStream();
-            homes.packInUse(ADA, packed);
+            assertThat(homes.packInUse(ADA, packed)).isEmpty();
             assertThat(packed.size()).isPositive();
         }
+    }
+
+    @Test
+    void a_backup_names_unreadable_files_and_includes_the_others() throws Exception {
+        HomeFiles homes = launcher.homes().orElseThrow();
+        LaunchSpec lock = shell("cd; echo thesis > thesis; mkdir closed; touch locked closed/x; chmod 0 locked closed");
+        awaitEnd(launch(lock));
+        ByteArrayOutputStream packed = new ByteArrayOutputStream();
+        List<String> unreadable = homes.packInUse(ADA, packed);
+        if (Files.getAttribute(directories.homes().resolve("ada"), "unix:uid").equals(0))
+            assertThat(unreadable).as("root can read everything").isEmpty();
+        else
+            assertThat(unreadable)
+                    .containsExactlyInAnyOrder(
+                            "locked: Cannot open: Permission denied", "closed: Cannot open: Permission denied");
+        awaitEnd(launch(shell("cd; chmod 700 closed; rm thesis")));
+        homes.unpack(ADA, new ByteArrayInputStream(packed.toByteArray()));
+        assertThat(directories.homes().resolve("ada/thesis")).hasContent("thesis");
     }
 
     @Test

@@ -82,6 +82,7 @@ class StarterWireTest {
             new Told.Found(List.of()),
             new Told.Found(List.of(IDENTITY, IDENTITY)),
             new Told.Received(true, "one file"),
+            new Told.Packed(List.of("locked: Cannot open: Permission denied")),
             new Told.FoundHomes(List.of(ADA)),
             new Told.FoundR(List.of()),
             new Told.FoundR(List.of(R, R)),

@@ -1,0 +1,41 @@
+package org.carrel.launch.process;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/// Collects the files that `tar --create --ignore-failed-read` left out, from its standard error. With that option, the
+/// exit status does not show them.
+final class UnreadableFiles implements Consumer<String> {
+    static final int MAX_NAMED = 20;
+    private static final int MAX_MESSAGE_LENGTH = 500;
+
+    /// Warnings that are normal in a directory that is in use. Any other message counts as a missing file.
+    private static final Pattern HARMLESS = Pattern.compile(".*: (file changed as we read it|socket ignored"
+            + "|File removed before we read it|File shrank by \\d+ bytes?; padding with zeros"
+            + "|Warning: Cannot \\w+: No such file or directory)");
+
+    private final List<String> named = new ArrayList<>();
+    private long others;
+
+    @Override
+    public synchronized void accept(String line) {
+        if (HARMLESS.matcher(line).matches()) return;
+        if (named.size() == MAX_NAMED) others++;
+        else named.add(shortened(line.replaceFirst("^(/bin/)?tar: (\\./)?", "").replace(": Warning: ", ": ")));
+    }
+
+    /// Keeps the end, which has the file's name and the cause.
+    private static String shortened(String message) {
+        return message.length() <= MAX_MESSAGE_LENGTH
+                ? message
+                : "…" + message.substring(message.length() - MAX_MESSAGE_LENGTH);
+    }
+
+    synchronized List<String> messages() {
+        List<String> messages = new ArrayList<>(named);
+        if (others > 0) messages.add(others + " more files");
+        return messages;
+    }
+}
