@@ -104,6 +104,6 @@ class KeycloakClockTest {
     @Test
     void when_it_is_5_minutes_off_people_read_both_times() throws Exception {
         assertThat(signIn(Duration.ofMinutes(5)).locator("#alert"))
-                .containsText(Pattern.compile("the time is .+ at University but .+ on this server"));
+                .containsText(Pattern.compile("The clock of University shows .+, but this server’s clock shows .+"));
     }
 }
