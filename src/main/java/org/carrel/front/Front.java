@@ -12,13 +12,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.FrontRules;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Principal;
-import org.carrel.domain.user.Scope;
 import org.carrel.door.Reach;
 import org.carrel.port.Admission;
 import org.carrel.port.Caller;
@@ -112,10 +112,9 @@ final class Front implements AutoCloseable {
         enter(channel, Caller.plain(from));
     }
 
-    /// Whether somebody who proved who they are may come from anywhere. Only those who are named may: whoever reaches a
-    /// front can do there whatever its service can.
+    /// Whether an authenticated user may connect from any address.
     boolean admits(Principal by) {
-        return by.may(Scope.USE) && audience.names(by);
+        return AccessPolicy.mayUseFront(by, audience);
     }
 
     /// Somebody who may; whichever way the bytes come.

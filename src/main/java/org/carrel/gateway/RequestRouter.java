@@ -2,12 +2,12 @@ package org.carrel.gateway;
 
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.route.Destination;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
-import org.carrel.domain.user.Scope;
 import org.carrel.door.WebDoor;
 import org.carrel.gateway.GatewayMetrics.Refusal;
 import org.carrel.gateway.http1.BadMessageException;
@@ -157,7 +157,7 @@ final class RequestRouter {
         if (!service.ownOrigin()) refuseServiceWorker(request);
         Identity identity = client.identifySoundly(request, service.origin());
         // A service below the portal's host is identified as the portal is, where tokens of any scope are valid.
-        if (identity instanceof Known(var who, var _, var _) && !who.may(Scope.USE))
+        if (identity instanceof Known(var who, var _, var _) && !AccessPolicy.opensSessions(who))
             identity = Identity.Refused.WITHOUT_USE;
         CopyAttempts attempts = new CopyAttempts(loop, copies, service, identity);
         Known known = identity instanceof Known somebody ? somebody : Known.ANYBODY;

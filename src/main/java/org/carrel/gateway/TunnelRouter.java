@@ -2,8 +2,8 @@ package org.carrel.gateway;
 
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.route.Origin;
-import org.carrel.domain.user.Scope;
 import org.carrel.door.Tunnels;
 import org.carrel.door.Upgrade;
 import org.carrel.gateway.GatewayMetrics.Refusal;
@@ -44,7 +44,7 @@ final class TunnelRouter {
             parts.metrics.refused(Refusal.ORIGIN);
             return refuse(client, request, 403, wrong.get());
         }
-        if (!known.principal().may(Scope.USE))
+        if (!AccessPolicy.opensSessions(known.principal()))
             return refuse(client, request, 403, "this token does not have the scope \"use\"");
         return switch (parts.tunnels.ask(front, known.principal())) {
             case Tunnels.Answer.Absent() ->

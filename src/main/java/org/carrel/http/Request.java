@@ -7,6 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.domain.access.Credential;
+import org.carrel.domain.access.Requester;
 import org.carrel.domain.user.Principal;
 
 /// What a page or an API resource is written against.
@@ -18,6 +20,27 @@ public interface Request {
 
     /// how it was proved: a cookie needs an Origin and a token for unsafe methods, a bearer token doesn't
     Proof proof();
+
+    /// The sender of this request, as `AccessPolicy` sees it.
+    default Requester requester() {
+        Credential credential = switch (proof()) {
+            case NONE -> Credential.NONE;
+            case COOKIE -> Credential.COOKIE;
+            case TOKEN -> Credential.TOKEN;
+            case PASSWORD -> Credential.PASSWORD;
+            case LOCAL -> Credential.LOCAL_SOCKET;
+        };
+        return new Requester(credential, principal(), isFromThisMachine(head()));
+    }
+
+    /// An undeclared proxy on this machine makes every client look like loopback, so forwarded requests do not count.
+    private static boolean isFromThisMachine(RequestHead head) {
+        return head.remote().isLoopbackAddress()
+                && head.header("X-Forwarded-For").isEmpty()
+                && head.header("Forwarded").isEmpty()
+                && head.header("X-Real-IP").isEmpty()
+                && head.header("Via").isEmpty();
+    }
 
     /// The body, streamed, at most `Limits.pageBodyBytes`. Reading past the limit throws; so does a client that is too
     /// slow.

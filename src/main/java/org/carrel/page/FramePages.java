@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.carrel.auth.FrameSignIn;
+import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.placement.ExpectedWait;
@@ -15,7 +16,6 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Principal;
-import org.carrel.domain.user.Scope;
 import org.carrel.http.Answer;
 import org.carrel.http.Header;
 import org.carrel.http.Request;
@@ -87,8 +87,7 @@ final class FramePages {
         if (step.isEmpty()) return welcome(head, app);
         Optional<Principal> who = user(head, app);
         if (who.isEmpty()) return step.get().equals(JUST_NOW) ? button(head, app, 200, "cookies") : welcome(head, app);
-        if (!who.get().may(Scope.USE) || !app.audience().includes(who.get()))
-            return page(head, app, 403, shown(app, "forbidden"));
+        if (!AccessPolicy.mayStart(who.get(), app)) return page(head, app, 403, shown(app, "forbidden"));
         return begin(request, app, who.get());
     }
 

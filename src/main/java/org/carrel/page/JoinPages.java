@@ -13,7 +13,6 @@ import org.carrel.domain.sharing.ShareLink;
 import org.carrel.domain.sharing.ShareRole;
 import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.user.Principal;
-import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.http.Answer;
 import org.carrel.http.Request;
@@ -47,7 +46,7 @@ final class JoinPages {
         Optional<Session> theirs =
                 session.map(Session::id).flatMap(id -> link.isEmpty() ? means.mayUse(id, who) : means.own(id, who));
         if (theirs.isPresent()) return PageWriter.redirect(302, means.addressOf(theirs.get(), request.head()));
-        if (link.isEmpty() || !who.may(Scope.USE))
+        if (link.isEmpty())
             return over(request, "This share link is no longer valid. Ask the person who sent it for a new link.");
         return page(request, who, session.get(), code, Optional.of(link.get()));
     }
@@ -104,7 +103,7 @@ final class JoinPages {
         Optional<String> objection = means.auth().csrf().objectionToForm(request, form.field("csrf"));
         if (objection.isPresent())
             return means.refusal(request, 403, "refused", "Could not join the session", objection.get());
-        if (!(who.user() instanceof UserId user) || !who.may(Scope.USE)) return means.absent(request);
+        if (!(who.user() instanceof UserId user)) return means.absent(request);
         Optional<ShareCode> code = ShareCode.read(form.field("code"));
         Optional<Session> session =
                 code.isPresent() ? running(code.get().session()) : sessionFor(who, form.field("session"));

@@ -18,7 +18,6 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.domain.user.Principal;
-import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.Visitor;
 import org.carrel.http.Answer;
 import org.carrel.http.Header;
@@ -192,7 +191,7 @@ final class OriginHandoverPages {
         String host = request.parameters().getOrDefault("host", "");
         String named = request.parameters().getOrDefault("service", "");
         Optional<AppId> app = means.addresses().get().services().at(host);
-        if (app.isEmpty() || !app.get().value().equals(named) || !who.may(Scope.USE)) return Optional.empty();
+        if (app.isEmpty() || !app.get().value().equals(named)) return Optional.empty();
         String origin = head.scheme() + "://" + host + Addresses.portIn(head.authority());
         return means.views().current().sessions().values().stream()
                 .filter(session -> session.owner().is(Role.SERVICE)

@@ -1,17 +1,15 @@
 package org.carrel.page;
 
 import java.io.IOException;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.carrel.api.Me;
-import org.carrel.api.UsageInfo;
 import org.carrel.auth.Auth;
 import org.carrel.auth.ProviderSignIn;
-import org.carrel.domain.app.App;
+import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.access.Denial;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.route.Addresses;
@@ -19,24 +17,14 @@ import org.carrel.domain.route.Destination;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Principal;
-import org.carrel.domain.user.ProviderId;
-import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.Scope;
-import org.carrel.domain.user.UserId;
 import org.carrel.http.Answer;
 import org.carrel.http.Handler;
 import org.carrel.http.Request;
 import org.carrel.http.Request.Proof;
 import org.carrel.http.RequestHead;
-import org.carrel.page.PageFacts.AccountFacts;
-import org.carrel.page.PageFacts.AdminFacts;
-import org.carrel.page.PageFacts.AppFacts;
-import org.carrel.page.PageFacts.ClusterFacts;
-import org.carrel.page.PageFacts.HistoryFacts;
-import org.carrel.page.PageFacts.HomeFacts;
-import org.carrel.page.PageFacts.PeopleFacts;
-import org.carrel.page.PageFacts.PoolsFacts;
-import org.carrel.page.PageFacts.UsageFacts;
+import org.carrel.http.Routes;
+import org.carrel.http.Routes.Row;
 import org.carrel.port.Admission;
 import org.carrel.port.Admission.Hindrance;
 import org.carrel.port.AppCatalog;
@@ -53,24 +41,21 @@ import org.carrel.port.Views;
 import org.carrel.rest.Problems;
 import org.carrel.rest.SharingDesk;
 import org.carrel.rest.Users;
-import org.jspecify.annotations.Nullable;
 
 /// Everything Carrel answers by itself: the portal's pages, what lies beside a session, and what is said in
 /// its stead.
 public final class PortalPages implements Pages {
     private static final String METHODS = "GET, HEAD, OPTIONS, POST";
-    /// pages for whoever manages an app
-    private static final String APPS = "/apps/";
 
     private final PageContext means;
-    private final PublishedPages published;
+
     private final BrandedFiles files;
     private final Handler api;
     private final Handler ops;
     private final List<Face> faces;
     private final SignInPages signIn;
     private final InvitationPages invitations;
-    private final Users users;
+
     private final ProviderPages providers;
     private final StartPages start;
     private final JoinPages join;
@@ -81,6 +66,7 @@ public final class PortalPages implements Pages {
     private final FramePages frames;
     private final FrameSignInPages frameSignIn;
     private final MultiplexedEvents joined;
+    private final Routes routes;
 
     /// @param users whom no file names
     /// @param providers where people sign in, too
@@ -141,10 +127,10 @@ public final class PortalPages implements Pages {
         ops = parts.ops();
         faces = List.copyOf(parts.faces());
         signIn = new SignInPages(means);
-        users = parts.users();
-        invitations = new InvitationPages(means, users.invitations());
+
+        invitations = new InvitationPages(means, parts.users().invitations());
         providers = new ProviderPages(means, signIn);
-        published = new PublishedPages(means, parts.publishing());
+
         start = new StartPages(means);
         join = new JoinPages(means);
         VisitorPageWriter plain = new VisitorPageWriter(means.writer());
@@ -155,6 +141,7 @@ public final class PortalPages implements Pages {
         frameSignIn = new FrameSignInPages(means, plain, signIn);
         instead = new SessionUnavailablePages(means, handOver, visits, frames);
         joined = new MultiplexedEvents(means, this);
+        routes = routes(new UserPages(means, parts.users(), new PublishedPages(means, parts.publishing())));
     }
 
     @Override
@@ -165,12 +152,12 @@ public final class PortalPages implements Pages {
         for (Face face : faces) if (face.knows().test(path)) return face.words().answer(request);
         if (path.equals("/metrics") || path.startsWith("/health/")) return ops.answer(request);
         if (path.startsWith("/api/")) return renewing(request, ExpectedRefusals.toScript(head, api.answer(request)));
-        if (request.principal().filter(who -> !who.may(Scope.USE)).isPresent() && needsUser(path))
-            return Problems.of(head, 403, "portal pages require a token with the scope \"use\"");
         if (MultiplexedEvents.areMeant(head)) return joined.answer(request);
+        Optional<Answer> routed = routes.answer(request);
+        if (routed.isPresent()) return FrameSignInPages.keepingOpener(head, routed.get());
         return switch (head.method()) {
-            case "GET", "HEAD" -> FrameSignInPages.keepingOpener(head, show(request, path));
-            case "POST" -> FrameSignInPages.keepingOpener(head, post(request, path));
+            case "GET", "HEAD" -> notHere(request);
+            case "POST" -> refuseForm(request);
             // HAProxy's plain `option httpchk` asks so whether somebody is here
             case "OPTIONS" -> Answer.empty(204).with("Allow", METHODS);
             default ->
@@ -186,7 +173,8 @@ public final class PortalPages implements Pages {
     }
 
     @Override
-    public Answer besideService(Request request, Destination.BesideService place) throws InterruptedException {
+    public Answer besideService(Request request, Destination.BesideService place)
+            throws IOException, InterruptedException {
         return beside.answer(request, place);
     }
 
@@ -196,40 +184,110 @@ public final class PortalPages implements Pages {
         return instead.answer(request, place, hindrance);
     }
 
-    private Answer show(Request request, String path) throws IOException, InterruptedException {
+    private Routes routes(UserPages pages) {
+        return new Routes(
+                List.of(
+                        open(
+                                "/web/*",
+                                request -> file(request, request.head().path().substring("/web/".length()))),
+                        open("/favicon.ico", request -> file(request, "favicon.svg")),
+                        open("/robots.txt", _ -> Answer.text(200, "User-agent: *\nDisallow: /\n")),
+                        open("/sign-in", signIn::show),
+                        openForm("/sign-in", signIn::signIn),
+                        open("/sign-out", signIn::offerSignOut),
+                        openForm("/sign-out", signIn::signOut),
+                        open("/invitation", invitations::show),
+                        openForm("/invitation", invitations::accept),
+                        open(ProviderPages.SIGN_IN + "*", providers::show),
+                        openForm(ProviderPages.SIGN_OUT + "*", providers::signedOutThere),
+                        open(FrameSignInPages.PATH + "*", frameSignIn::window),
+                        openForm(FrameSignInPages.PATH + "*", frameSignIn::redeem),
+                        page("/", AccessRule.PAGE, pages::home),
+                        page("/cluster", AccessRule.PAGE, pages::cluster),
+                        page("/history", AccessRule.PAGE, pages::history),
+                        page("/courses", AccessRule.PAGE, pages::courses),
+                        page("/usage", AccessRule.PAGE, pages::usage),
+                        page("/account", AccessRule.PAGE, pages::account),
+                        page(UserPages.APPS + "*", AccessRule.PAGE, pages::managedApp),
+                        page(PublishedPages.LIST, AccessRule.PAGE, pages::published),
+                        page(PublishedPages.LIST + "/*", AccessRule.PAGE, pages::published),
+                        page("/handover", AccessRule.PAGE, handOver::promise),
+                        page("/join", AccessRule.PAGE, join::show),
+                        form("/join", AccessRule.PAGE, join::join),
+                        page("/app/*", AccessRule.PAGE, start::open),
+                        form("/app/*", AccessRule.PAGE, start::agreed),
+                        page("/wait/*", AccessRule.PAGE, start::waiting),
+                        page("/admin", AccessRule.ADMIN_PAGE, pages::administration),
+                        page("/audit", AccessRule.ADMIN_PAGE, pages::audit),
+                        page("/pools", AccessRule.ADMIN_PAGE, pages::pools),
+                        page("/people", AccessRule.ADMIN_PAGE, pages::people)),
+                this::refuse);
+    }
+
+    Routes routes() {
+        return routes;
+    }
+
+    Routes routes(Destination.Beside place) {
+        return beside.routes(place);
+    }
+
+    @FunctionalInterface
+    private interface UserHandler {
+        Answer answer(Request request, Principal who) throws IOException, InterruptedException;
+    }
+
+    private static Row open(String pattern, Handler handler) {
+        return new Row(Routes.READ, pattern, AccessRule.ANYONE, handler);
+    }
+
+    private static Row openForm(String pattern, Handler handler) {
+        return new Row("POST", pattern, AccessRule.ANYONE, handler);
+    }
+
+    private Row page(String pattern, AccessRule rule, UserHandler handler) {
+        return new Row(Routes.READ, pattern, rule, request -> {
+            Optional<Answer> other = byOtherCookie(request);
+            return other.isPresent() ? other.get() : forUser(request, handler);
+        });
+    }
+
+    private Row form(String pattern, AccessRule rule, UserHandler handler) {
+        return new Row("POST", pattern, rule, request -> forUser(request, handler));
+    }
+
+    private Answer forUser(Request request, UserHandler handler) throws IOException, InterruptedException {
+        return renewing(request, handler.answer(request, request.principal().orElseThrow()));
+    }
+
+    private Answer refuse(Request request, Denial denial) throws InterruptedException {
         RequestHead head = request.head();
-        if (path.startsWith("/web/")) return file(request, path.substring("/web/".length()));
-        switch (path) {
-            case "/sign-in" -> {
-                return signIn.show(request);
-            }
-            case "/sign-out" -> {
-                return signIn.offerSignOut(request);
-            }
-            case "/invitation" -> {
-                return invitations.show(request);
-            }
-            case "/favicon.ico" -> {
-                return file(request, "favicon.svg");
-            }
-            case "/robots.txt" -> {
-                return Answer.text(200, "User-agent: *\nDisallow: /\n");
-            }
-            default -> {}
-        }
-        if (path.startsWith(ProviderPages.SIGN_IN)) return providers.show(request);
-        if (path.startsWith(FrameSignInPages.PATH)) return frameSignIn.window(request);
-        if (!needsUser(path)) return notHere(request);
-        if (path.equals("/handover") && OriginHandoverPages.isQuiet(request)) return handOver.promiseQuietly(request);
+        if (denial.equals(new Denial.MissingScope(Scope.USE)))
+            return Problems.of(head, 403, "portal pages require a token with the scope \"use\"");
+        if (head.method().equals("POST")) return refuseForm(request);
+        Optional<Answer> other = byOtherCookie(request);
+        if (other.isPresent()) return other.get();
+        // Users who are not administrators get the same response as for a page that does not exist.
+        if (denial instanceof Denial.MissingScope) return means.absent(request);
+        return Navigation.wantsPage(head)
+                ? signIn.leadThere(head)
+                : Problems.of(head, 401, "authentication required; sign in first");
+    }
+
+    private Answer refuseForm(Request request) {
+        int status = request.principal().isEmpty() ? 403 : 404;
+        return means.refusal(request, status, "refused", "The request was refused", "Sign in and try again.");
+    }
+
+    /// Visitors and embedded apps have cookies of their own, which these pages check. The quiet hand-over also comes
+    /// first, because it must never lead to the sign-in page.
+    private Optional<Answer> byOtherCookie(Request request) throws InterruptedException {
+        String path = request.head().path();
+        if (path.equals("/handover") && OriginHandoverPages.isQuiet(request))
+            return Optional.of(handOver.promiseQuietly(request));
         Optional<Answer> visit = forVisitor(request, path);
-        if (visit.isPresent()) return ExpectedRefusals.toScript(head, visit.get());
-        if (FramePages.areMeant(request)) return frames.portal(request);
-        Optional<Principal> who = request.principal();
-        if (who.isEmpty()) {
-            if (!Navigation.wantsPage(head)) return Problems.of(head, 401, "authentication required; sign in first");
-            return signIn.leadThere(head);
-        }
-        return renewing(request, forUser(request, path, who.get()));
+        if (visit.isPresent()) return Optional.of(ExpectedRefusals.toScript(request.head(), visit.get()));
+        return FramePages.areMeant(request) ? Optional.of(frames.portal(request)) : Optional.empty();
     }
 
     /// What somebody without an account may open: apps for visitors, and the way to their own session of one. Within
@@ -255,147 +313,6 @@ public final class PortalPages implements Pages {
                 .defaultUrl()
                 .<Answer>map(url -> PageWriter.redirect(302, url + Navigation.target(request.head())))
                 .orElseGet(() -> means.absent(request));
-    }
-
-    private static boolean needsUser(String path) {
-        return path.equals("/")
-                || path.equals("/cluster")
-                || path.equals("/admin")
-                || path.equals("/pools")
-                || path.equals("/usage")
-                || path.equals("/history")
-                || path.equals("/audit")
-                || path.equals("/courses")
-                || path.equals("/people")
-                || path.equals("/account")
-                || path.equals("/join")
-                || path.equals("/handover")
-                || path.startsWith("/app/")
-                || path.startsWith(APPS)
-                || PublishedPages.knows(path)
-                || path.startsWith("/wait/");
-    }
-
-    private Answer forUser(Request request, String path, Principal who) throws InterruptedException {
-        if (path.equals("/")) {
-            boolean manages = means.catalogue().entries().stream()
-                    .anyMatch(it -> it.app().audience().isManagedBy(who));
-            return means.writer()
-                    .page(
-                            request.head(),
-                            200,
-                            new HomeFacts(means.title(), means.me(request, who), manages, published.concern(who)));
-        }
-        if (path.equals("/cluster")) {
-            return means.writer().page(request.head(), 200, new ClusterFacts(means.title(), means.me(request, who)));
-        }
-        if (path.startsWith(APPS)) return managed(request, path.substring(APPS.length()), who);
-        if (PublishedPages.knows(path))
-            return published.show(request, who, passwordOf(who.person()), again(who.person()));
-        if (path.equals("/history"))
-            return means.writer()
-                    .page(request.head(), 200, new HistoryFacts(means.title(), means.me(request, who), zone()));
-        if (path.equals("/courses"))
-            return means.writer()
-                    .page(request.head(), 200, new PageFacts.CoursesFacts(means.title(), means.me(request, who)));
-        if (path.equals("/usage")) {
-            return means.writer()
-                    .page(request.head(), 200, new UsageFacts(means.title(), means.me(request, who), zone()));
-        }
-        if (path.equals("/account"))
-            return means.writer()
-                    .page(
-                            request.head(),
-                            200,
-                            new AccountFacts(
-                                    means.title(),
-                                    means.me(request, who),
-                                    passwordOf(who.person()),
-                                    again(who.person()),
-                                    published.concern(who)));
-        if (path.equals("/admin") || path.equals("/audit") || path.equals("/pools") || path.equals("/people")) {
-            // the same answer as for a page that isn't there
-            if (!who.isAdmin()) return means.absent(request);
-            Me me = means.me(request, who);
-            PageFacts pageFacts = switch (path) {
-                case "/admin" -> new AdminFacts(means.title(), me);
-                case "/audit" -> new PageFacts.AuditFacts(means.title(), me, zone());
-                case "/people" ->
-                    new PeopleFacts(
-                            means.title(),
-                            me,
-                            users.post().isPresent(),
-                            users.desk().proxies().stream()
-                                    .map(ProviderId::value)
-                                    .sorted()
-                                    .toList(),
-                            passwordOf(who.person()),
-                            again(who.person()));
-                default -> new PoolsFacts(means.title(), me);
-            };
-            return means.writer().page(request.head(), 200, pageFacts);
-        }
-        if (path.equals("/handover")) return handOver.promise(request, who);
-        if (path.equals("/join")) return join.show(request, who);
-        return path.startsWith("/wait/") ? start.waiting(request, who) : start.open(request, who);
-    }
-
-    private static String zone() {
-        return UsageInfo.zone(ZoneId.systemDefault());
-    }
-
-    private Answer managed(Request request, String id, Principal who) {
-        RequestHead head = request.head();
-        Optional<App> managed = means.catalogue().entries().stream()
-                .map(AppCatalog.Entry::app)
-                .filter(app -> app.id().value().equals(id) && app.audience().isManagedBy(who))
-                .findFirst();
-        if (managed.isEmpty()) return means.absent(request);
-        App app = managed.get();
-        Optional<String> own = app.launching().published().map(it -> PublishedPages.pathOf(it.guid()));
-        if (own.isPresent()) return PageWriter.redirect(302, own.get());
-        String startUrl = head.scheme() + "://" + head.authority() + "/app/" + id;
-        return means.writer()
-                .page(
-                        head,
-                        200,
-                        new AppFacts(
-                                means.title(), means.me(request, who), id, app.title(), app.description(), startUrl));
-    }
-
-    private @Nullable String again(UserId user) {
-        return users.desk()
-                .user(user)
-                .flatMap(RegisteredUser::subject)
-                .map(subject -> subject.provider().value())
-                .filter(provider -> means.providers().provider(provider).isPresent())
-                .map(provider -> ProviderPages.SIGN_IN + provider + "?anew&next=")
-                .orElse(null);
-    }
-
-    private String passwordOf(UserId user) {
-        if (users.file().find(user).isPresent()) return "file";
-        Optional<RegisteredUser> registered = users.desk().user(user);
-        if (registered.filter(it -> !users.desk().mayHavePassword(it)).isPresent()) return "elsewhere";
-        return registered
-                        .filter(it -> it.administered().passwordHash().isEmpty())
-                        .isPresent()
-                ? "none"
-                : "here";
-    }
-
-    private Answer post(Request request, String path) throws IOException, InterruptedException {
-        if (path.equals("/sign-in")) return signIn.signIn(request);
-        if (path.equals("/sign-out")) return signIn.signOut(request);
-        if (path.equals("/invitation")) return invitations.accept(request);
-        if (path.startsWith(FrameSignInPages.PATH)) return frameSignIn.redeem(request);
-        if (path.startsWith(ProviderPages.SIGN_OUT)) return providers.signedOutThere(request);
-        Optional<Principal> who = request.principal();
-        if (path.equals("/join") && who.isPresent()) return renewing(request, join.join(request, who.get()));
-        if (!path.startsWith("/app/") || who.isEmpty())
-            return means.refusal(
-                    request, who.isEmpty() ? 403 : 404, "refused", "The request was refused", "Sign in and try again.");
-        return renewing(request, start.agreed(request, who.get()));
     }
 
     private Answer file(Request request, String name) {

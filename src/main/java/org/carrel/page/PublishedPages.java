@@ -12,11 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The list of somebody's published apps, and the page of each. Their scripts do all by the REST interface.
 record PublishedPages(PageContext means, Publishing publishing) {
-    private static final String LIST = "/published";
-
-    static boolean knows(String path) {
-        return path.equals(LIST) || path.startsWith(LIST + "/");
-    }
+    static final String LIST = "/published";
 
     static String pathOf(String guid) {
         return LIST + "/" + guid;

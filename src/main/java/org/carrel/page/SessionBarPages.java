@@ -2,23 +2,27 @@ package org.carrel.page;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.carrel.api.ApiWords;
 import org.carrel.auth.Csrf;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.route.Destination;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
-import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.Visitor;
 import org.carrel.http.Answer;
 import org.carrel.http.Answer.Event;
 import org.carrel.http.Feed;
+import org.carrel.http.Handler;
 import org.carrel.http.Request;
 import org.carrel.http.Request.Proof;
+import org.carrel.http.Routes;
+import org.carrel.http.Routes.Row;
 import org.carrel.port.Audit.Entry;
 import org.carrel.port.Audit.What;
 import org.carrel.port.Identities.Identity;
@@ -46,25 +50,46 @@ final class SessionBarPages {
     }
 
     Answer answer(Request request, Destination.Beside place) throws IOException, InterruptedException {
-        String method = request.head().method();
-        boolean reads = method.equals("GET") || method.equals("HEAD");
-        return switch (place.path()) {
-            case "/enter" ->
-                place.ownOrigin() && method.equals("GET") ? handOver.enter(request, place) : absent(request);
-            case "/handover" -> method.equals("GET") ? handOver.way(request, place) : wrongMethod(request, "GET");
-            case "/state" -> reads ? state(request, place) : wrongMethod(request, "GET, HEAD");
-            case "/events" -> method.equals("GET") ? events(request, place) : wrongMethod(request, "GET");
-            case "/extend", "/stop", "/share", "/unshare", "/answer" ->
-                method.equals("POST") ? act(request, place) : wrongMethod(request, "POST");
-            default -> reads ? file(request, place.path()) : absent(request);
-        };
+        return answer(request, routes(place), place.path());
     }
 
-    Answer answer(Request request, Destination.BesideService place) throws InterruptedException {
-        String method = request.head().method();
-        if (place.path().equals("/enter"))
-            return method.equals("GET") ? handOver.enter(request, place) : wrongMethod(request, "GET");
-        return method.equals("GET") || method.equals("HEAD") ? file(request, place.path()) : absent(request);
+    Answer answer(Request request, Destination.BesideService place) throws IOException, InterruptedException {
+        return answer(request, routes(place), place.path());
+    }
+
+    Routes routes(Destination.Beside place) {
+        Handler enter = request -> place.ownOrigin() ? handOver.enter(request, place) : absent(request);
+        Handler act = request -> act(request, place);
+        return new Routes(
+                List.of(
+                        new Row("GET", "/enter", AccessRule.ANYONE, enter),
+                        new Row("GET", "/handover", AccessRule.ANYONE, request -> handOver.way(request, place)),
+                        new Row(Routes.READ, "/state", AccessRule.SESSION, request -> state(request, place)),
+                        new Row("GET", "/events", AccessRule.SESSION, request -> events(request, place)),
+                        new Row("POST", "/extend", AccessRule.SESSION, act),
+                        new Row("POST", "/stop", AccessRule.SESSION, act),
+                        new Row("POST", "/share", AccessRule.SESSION, act),
+                        new Row("POST", "/unshare", AccessRule.SESSION, act),
+                        new Row("POST", "/answer", AccessRule.SESSION, act),
+                        files(place.path())),
+                (request, _) -> unproved(request));
+    }
+
+    Routes routes(Destination.BesideService place) {
+        return new Routes(
+                List.of(
+                        new Row("GET", "/enter", AccessRule.ANYONE, request -> handOver.enter(request, place)),
+                        files(place.path())),
+                (request, _) -> unproved(request));
+    }
+
+    private Row files(String path) {
+        Handler read = request -> request.head().method().matches("GET|HEAD") ? file(request, path) : absent(request);
+        return new Row(Routes.ANY_METHOD, "*", AccessRule.ANYONE, read);
+    }
+
+    private static Answer answer(Request request, Routes routes, String path) throws IOException, InterruptedException {
+        return routes.answer(request, path).orElseGet(() -> wrongMethod(request, routes.methodsOf(path)));
     }
 
     /// The bar's own files; `/.carrel/web/…` holds those of the pages that are shown on this origin.
@@ -75,19 +100,17 @@ final class SessionBarPages {
     }
 
     private Answer state(Request request, Destination.Beside place) {
-        Optional<Principal> who = user(request);
-        if (who.isEmpty()) return unproved(request);
-        return means.mayUse(place.id(), who.get())
-                .map(session -> stateOf(session, request, who.get().user()))
+        Principal who = request.principal().orElseThrow();
+        return means.mayUse(place.id(), who)
+                .map(session -> stateOf(session, request, who.user()))
                 .orElseGet(() -> absent(request));
     }
 
     private Answer events(Request request, Destination.Beside place) throws InterruptedException {
-        Optional<Principal> who = user(request);
-        if (who.isEmpty()) return unproved(request);
-        Optional<Session> session = means.mayUse(place.id(), who.get());
+        Principal who = request.principal().orElseThrow();
+        Optional<Session> session = means.mayUse(place.id(), who);
         if (session.isEmpty()) return absent(request);
-        Owner user = who.get().user();
+        Owner user = who.user();
         Feed<Event> states = new SessionBarFeed(
                 new NoticedViews(
                         means.views().follow(session.get().owner()),
@@ -95,12 +118,11 @@ final class SessionBarPages {
                 view -> view.session(place.id()).map(it -> this.states.json(it, view, request.head(), user)),
                 stillSignedIn(request, place, user));
         return new Answer.Events(
-                user instanceof Visitor ? PresenceFeed.of(states, means.admission(), place.id(), who.get()) : states);
+                user instanceof Visitor ? PresenceFeed.of(states, means.admission(), place.id(), who) : states);
     }
 
     private Answer act(Request request, Destination.Beside place) throws IOException, InterruptedException {
-        Optional<Principal> who = user(request);
-        if (who.isEmpty()) return unproved(request);
+        Principal who = request.principal().orElseThrow();
         if (request.proof() == Proof.COOKIE) {
             Optional<String> foreign = Csrf.foreign(request.head());
             boolean named = request.head().header(ApiWords.CSRF_HEADER).isPresent();
@@ -108,11 +130,11 @@ final class SessionBarPages {
                 return Problems.named(
                         request.head(), 403, "not-meant", foreign.orElse(ApiWords.CSRF_HEADER + " is missing"));
         }
-        Optional<Session> own = means.own(place.id(), who.get());
+        Optional<Session> own = means.own(place.id(), who);
         if (own.isEmpty()) return absent(request);
-        if (who.get().user() instanceof UserId user && SharingBarPages.are(place.path()))
+        if (who.user() instanceof UserId user && SharingBarPages.are(place.path()))
             return sharing.answer(request, place.path(), own.get(), user);
-        Owner user = who.get().user();
+        Owner user = who.user();
         boolean stop = place.path().equals("/stop");
         Optional<Session> session = stop
                 ? means.sessions().stop(place.id(), new End.Stopped(user.value()))
@@ -146,10 +168,6 @@ final class SessionBarPages {
     private BooleanSupplier stillSignedIn(Request request, Destination.Beside place, Owner user) {
         return () -> means.auth().identities().identify(request.head(), place.origin()) instanceof Identity.Known known
                 && known.principal().user().equals(user);
-    }
-
-    private static Optional<Principal> user(Request request) {
-        return request.principal().filter(it -> it.may(Scope.USE) || it.user() instanceof Visitor);
     }
 
     private static Answer.Whole unproved(Request request) {

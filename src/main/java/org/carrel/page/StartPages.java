@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.api.ApiWords;
+import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.MachineApp;
@@ -18,7 +19,6 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.Principal;
-import org.carrel.domain.user.Scope;
 import org.carrel.http.Answer;
 import org.carrel.http.Request;
 import org.carrel.http.Request.Proof;
@@ -125,7 +125,7 @@ final class StartPages {
         try {
             AppId app = new AppId(parts[0]);
             SessionKey key = new SessionKey(who.user(), app, name);
-            if (!who.may(Scope.USE)) return Optional.empty();
+
             Optional<MachineApp> machine =
                     means.catalogue().machine(parts[0], who).filter(_ -> name.equals(SessionKey.DEFAULT_NAME));
             if (machine.isPresent())
@@ -133,8 +133,7 @@ final class StartPages {
                         machine.get().title(), key, asked -> machines.begin(asked, machine.get(), who.person())));
             return means.catalogue()
                     .find(app)
-                    .filter(entry -> entry.app().service().isEmpty())
-                    .filter(entry -> entry.app().audience().includes(who))
+                    .filter(entry -> AccessPolicy.mayStart(who, entry.app()))
                     .map(entry -> new Wanted(entry.app().title(), key, asked -> begin(asked, who, entry, key)));
         } catch (IllegalArgumentException _) {
             return Optional.empty();

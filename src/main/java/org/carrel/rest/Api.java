@@ -12,12 +12,16 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.carrel.api.ApiWords;
 import org.carrel.course.Courses;
+import org.carrel.domain.access.AccessPolicy;
+import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.access.Credential;
+import org.carrel.domain.access.Denial;
+import org.carrel.domain.access.Requester;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.usage.Prices;
 import org.carrel.domain.user.Principal;
-import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.http.Answer;
 import org.carrel.http.Handler;
@@ -45,7 +49,6 @@ import org.carrel.port.Starts;
 import org.carrel.port.Troubles;
 import org.carrel.port.UsageReports;
 import org.carrel.port.Views;
-import org.carrel.rest.Route.Access;
 import org.carrel.rest.Router.Found;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -188,7 +191,7 @@ public final class Api implements Handler {
         routes.addAll(new RosterResources(parts.users(), invitationAddress, parts.audit()).routes());
         OpenApi document = new OpenApi(parts.version(), this::routes);
         routes.add(Route.get(ApiWords.OPENAPI, "openapi", "Get this OpenAPI document")
-                .to(Access.ANYONE)
+                .to(AccessRule.ANYONE)
                 .answers(200, new Route.Shape.AnyObject(), "the API description in OpenAPI 3.1 format")
                 .by(_ -> document.answer()));
         router = new Router(routes);
@@ -220,8 +223,11 @@ public final class Api implements Handler {
 
     private Answer call(Route route, Map<String, String> names, Request request)
             throws IOException, InterruptedException {
-        allow(route, request);
-        if (!SAFE.contains(request.head().method()) && !route.access().isFresh()) {
+        Optional<Denial> denial = AccessPolicy.denial(request.requester(), route.access());
+        // A password is checked last, because each attempt is slow and counts toward the limit on attempts.
+        boolean needsPassword = denial.orElse(null) instanceof Denial.PasswordRequired;
+        if (denial.isPresent() && !needsPassword) throw refusal(request, denial.get());
+        if (!SAFE.contains(request.head().method()) && !needsPassword) {
             Optional<String> objection = request.proof() == Proof.COOKIE ? csrf.objection(request) : Optional.empty();
             if (objection.isPresent())
                 throw new Refusal(Problems.named(request.head(), 403, "not-meant", objection.get()));
@@ -229,43 +235,29 @@ public final class Api implements Handler {
         ApiCall call = new ApiCall(request, request.principal(), names);
         checkAccept(route, call);
         checkParameters(route, call);
-        if (route.access().isFresh()) call = call.by(proven(route.access(), call));
+        if (needsPassword) call = call.by(reauthenticated(route.access(), call));
         boolean headOnly = request.head().method().equals("HEAD");
         if (headOnly && route.produces().equals("text/event-stream"))
             return new Answer.Whole(200, List.of(new Header("Content-Type", route.produces())), new byte[0]);
         return route.resource().answer(call);
     }
 
-    private static void allow(Route route, Request request) {
-        switch (route.access()) {
-            case ANYONE, PASSWORD, ADMIN_PASSWORD, PUBLISH -> {} // a password is checked when all else is right
-            case USE -> need(request, Scope.USE);
-            case USE_OR_PUBLISH -> {
-                if (request.principal().filter(who -> who.may(Scope.PUBLISH)).isEmpty()) need(request, Scope.USE);
-            }
-            case ADMIN -> need(request, Scope.ADMIN);
-        }
-    }
-
-    private Principal proven(Access access, ApiCall call) throws InterruptedException {
-        if (access == Access.PUBLISH) return freshProof.orPublishToken(call);
-        boolean forAdministrators = access == Access.ADMIN_PASSWORD;
-        Principal who = freshProof.of(call, forAdministrators);
-        if (forAdministrators && !who.isAdmin())
+    private Principal reauthenticated(AccessRule rule, ApiCall call) throws InterruptedException {
+        Principal who = freshProof.of(call);
+        if (!AccessPolicy.allows(Requester.of(Credential.PASSWORD, who), rule))
             throw call.refuse(403, "permission denied: only administrators can perform this action");
         return who;
     }
 
-    private static void need(Request request, Scope scope) {
-        Principal who = request.principal()
-                .orElseThrow(() -> new Refusal(Problems.of(
-                                request.head(),
-                                401,
-                                "authentication required; sign in, or send a token in the header `Authorization: Bearer …`")
-                        .with("WWW-Authenticate", "Bearer realm=\"carrel\"")));
-        if (!who.may(scope) && !who.isAdmin())
-            throw new Refusal(Problems.of(
+    private static Refusal refusal(Request request, Denial denial) {
+        if (denial instanceof Denial.MissingScope(var scope))
+            return new Refusal(Problems.of(
                     request.head(), 403, "permission denied: this needs the scope \"" + scope.word() + "\""));
+        return new Refusal(Problems.of(
+                        request.head(),
+                        401,
+                        "authentication required; sign in, or send a token in the header `Authorization: Bearer …`")
+                .with("WWW-Authenticate", "Bearer realm=\"carrel\""));
     }
 
     private static void checkAccept(Route route, ApiCall call) {

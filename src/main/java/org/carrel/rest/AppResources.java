@@ -10,6 +10,8 @@ import org.carrel.api.ApiWords;
 import org.carrel.api.AppInfo;
 import org.carrel.api.ChoiceInfo;
 import org.carrel.api.Items;
+import org.carrel.domain.access.AccessPolicy;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.MachineApp;
@@ -43,12 +45,14 @@ final class AppResources {
     List<Route> routes() {
         return List.of(
                 Route.get(ApiWords.APPS, "listApps", "List the apps that you can start")
+                        .to(AccessRule.USE)
                         .answers(
                                 200,
                                 new Shape.ListOf(AppInfo.class),
                                 "the response lists the apps, in the same order as in the app catalog")
                         .by(this::list),
                 Route.get(ApiWords.APPS + "/{id}", "getApp", "Get an app")
+                        .to(AccessRule.USE)
                         .answers(200, new Shape.Record(AppInfo.class), "the app")
                         .fails(404, "the app does not exist, or you do not have access to it")
                         .by(this::one),
@@ -56,6 +60,7 @@ final class AppResources {
                                 ApiWords.APPS + "/{id}/choices",
                                 "getChoices",
                                 "List an app's startup options. Each option includes the estimated wait for a session")
+                        .to(AccessRule.USE)
                         .parameter(
                                 "chosen",
                                 Type.TEXT,
@@ -68,6 +73,7 @@ final class AppResources {
                         .fails(404, "the app does not exist, or you do not have access to it")
                         .by(this::choices),
                 Route.get(ApiWords.APPS + "/{id}/logo", "getLogo", "Get an app's logo")
+                        .to(AccessRule.USE)
                         .answers(
                                 200,
                                 new Shape.Picture(),
@@ -79,12 +85,7 @@ final class AppResources {
     /// @return the entry, when it exists and this asker belongs to its audience
     static Optional<Entry> entryFor(Principal asker, String id, AppCatalog appCatalog) {
         if (!AppId.isWellFormed(id)) return Optional.empty();
-        return appCatalog.find(new AppId(id)).filter(entry -> isFor(asker, entry.app()));
-    }
-
-    /// A service is nobody's to start.
-    private static boolean isFor(Principal asker, App app) {
-        return app.service().isEmpty() && app.audience().includes(asker);
+        return appCatalog.find(new AppId(id)).filter(entry -> AccessPolicy.mayStart(asker, entry.app()));
     }
 
     private Answer list(ApiCall apiCall) {
@@ -92,7 +93,7 @@ final class AppResources {
                 200,
                 new Items<>(Stream.concat(
                                 appCatalog.entries().stream()
-                                        .filter(entry -> isFor(apiCall.asker(), entry.app()))
+                                        .filter(entry -> AccessPolicy.mayStart(apiCall.asker(), entry.app()))
                                         .map(entry -> info(entry, apiCall.asker())),
                                 appCatalog.machines().stream()
                                         .filter(app -> app.audience().includes(apiCall.asker()))

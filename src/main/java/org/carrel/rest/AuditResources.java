@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.carrel.api.ApiWords;
 import org.carrel.api.AuditInfo;
 import org.carrel.api.AuditInfo.AuditEntryInfo;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
 import org.carrel.http.Answer;
@@ -17,7 +18,6 @@ import org.carrel.port.AuditLine;
 import org.carrel.port.AuditLine.Mark;
 import org.carrel.port.AuditQuery;
 import org.carrel.port.AuditTrail;
-import org.carrel.rest.Route.Access;
 import org.carrel.rest.Route.Parameter.Type;
 import org.carrel.rest.Route.Shape;
 
@@ -38,7 +38,7 @@ final class AuditResources {
 
     List<Route> routes() {
         return List.of(Route.get(ApiWords.AUDIT, "audit", "List the audit log entries of all nodes, newest first")
-                .to(Access.ADMIN)
+                .to(AccessRule.ADMIN)
                 .parameter(
                         "user",
                         Type.TEXT,

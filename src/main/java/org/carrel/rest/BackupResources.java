@@ -5,13 +5,13 @@ import java.util.List;
 import org.carrel.api.ApiWords;
 import org.carrel.api.BackupInfo;
 import org.carrel.api.BackupPiece;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.http.Answer;
 import org.carrel.http.Request.Proof;
 import org.carrel.port.Audit;
 import org.carrel.port.Audit.Entry;
 import org.carrel.port.Audit.What;
 import org.carrel.port.BackupDesk;
-import org.carrel.rest.Route.Access;
 import org.carrel.rest.Route.Shape;
 
 /// Backups of the whole cluster, not encrypted: whoever asks does that. There are keys and everybody's files in them,
@@ -33,7 +33,7 @@ final class BackupResources {
                                 ApiWords.BACKUPS,
                                 "beginBackup",
                                 "Start a backup of the whole cluster. This request must be sent to a node's local socket")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .answers(
                                 201,
                                 new Shape.Record(BackupInfo.class),
@@ -45,7 +45,7 @@ final class BackupResources {
                                 "getBackupPiece",
                                 "Download one piece of a backup. You can request the next piece, or the"
                                         + " previous piece again. This request must be sent to a node's local socket")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .answers(
                                 200,
                                 new Shape.Record(BackupPiece.class),

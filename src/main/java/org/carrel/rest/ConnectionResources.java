@@ -8,6 +8,7 @@ import java.util.regex.Pattern;
 import org.carrel.api.ApiWords;
 import org.carrel.api.ConnectionInfo;
 import org.carrel.api.ConnectionsInfo;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.http.Answer;
 import org.carrel.port.Audit;
@@ -17,7 +18,6 @@ import org.carrel.port.Connections;
 import org.carrel.port.Node;
 import org.carrel.port.Nodes;
 import org.carrel.port.Views;
-import org.carrel.rest.Route.Access;
 import org.carrel.rest.Route.Parameter.Type;
 import org.carrel.rest.Route.Shape;
 
@@ -43,7 +43,7 @@ final class ConnectionResources {
                                 ApiWords.CONNECTIONS,
                                 "listConnections",
                                 "List Rserve client connections and the R process that serves each connection")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .parameter("app", Type.TEXT, "return only connections to this app")
                         .answers(
                                 200,
@@ -54,7 +54,7 @@ final class ConnectionResources {
                                 ApiWords.CONNECTIONS + "/{id}",
                                 "endConnection",
                                 "Stop the R process that serves a connection")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .answers(
                                 200,
                                 new Shape.Record(ConnectionInfo.class),

@@ -13,6 +13,7 @@ import org.carrel.api.Items;
 import org.carrel.api.Json;
 import org.carrel.course.CourseAttendance;
 import org.carrel.course.Courses;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.course.Course;
@@ -50,6 +51,7 @@ final class CourseResources {
                                 ApiWords.COURSES,
                                 "listCourses",
                                 "List your courses, and show whether the cluster has enough capacity for each course")
+                        .to(AccessRule.USE)
                         .answers(
                                 200,
                                 new Shape.ListOf(CourseInfo.class),
@@ -60,6 +62,7 @@ final class CourseResources {
                                 ApiWords.COURSE_OPTIONS,
                                 "courseOptions",
                                 "List the apps and groups that you can use in a course")
+                        .to(AccessRule.USE)
                         .answers(
                                 200,
                                 new Shape.Record(CourseOptions.class),
@@ -67,6 +70,7 @@ final class CourseResources {
                                         + " The lists are empty if you do not manage any app")
                         .by(call -> ApiCall.json(200, mapper.options(call.asker()))),
                 Route.post(ApiWords.COURSES, "planCourse", "Schedule a course")
+                        .to(AccessRule.USE)
                         .takes(CourseRequest.class)
                         .answers(
                                 201,
@@ -75,12 +79,14 @@ final class CourseResources {
                         .fails(409, "this node does not have the gateway role")
                         .by(call -> save(call, 201, UUID.randomUUID().toString())),
                 Route.post(ONE, "changeCourse", "Replace the schedule of a course")
+                        .to(AccessRule.USE)
                         .takes(CourseRequest.class)
                         .answers(200, new Shape.Record(CourseInfo.class), "the updated course")
                         .fails(404, NONE)
                         .fails(409, FIXED)
                         .by(call -> save(call, 200, named(call).id())),
                 Route.delete(ONE, "deleteCourse", "Delete a course; the sessions of its participants keep running")
+                        .to(AccessRule.USE)
                         .answers(204, new Shape.Nothing(), "the course was deleted")
                         .fails(404, NONE)
                         .fails(409, FIXED)
@@ -90,6 +96,7 @@ final class CourseResources {
                                 "attendance",
                                 "Show who attended a course meeting and which sessions"
                                         + " failed. Only meetings from the last month are available")
+                        .to(AccessRule.USE)
                         .parameter(
                                 "week",
                                 Type.WHOLE_NUMBER,

@@ -2,6 +2,7 @@ package org.carrel.rest;
 
 import java.util.List;
 import org.carrel.api.ApiWords;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.session.Session;
 import org.carrel.http.Answer;
 import org.carrel.http.Answer.Event;
@@ -49,11 +50,13 @@ final class EventResources {
                                 SessionResources.ONE + "/events",
                                 "followSession",
                                 "Stream the events of a session until the session ends")
+                        .to(AccessRule.USE)
                         .answers(200, new Shape.Stream(), "the response is a stream of 'session' and 'progress' events")
                         .fails(404, "the session does not exist or belongs to another user")
                         .fails(429, "too many event streams are open")
                         .by(this::ofOne),
                 Route.get(ApiWords.EVENTS, "followAll", "Stream changes to your sessions and to the nodes")
+                        .to(AccessRule.USE)
                         .answers(
                                 200,
                                 new Shape.Stream(),

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.api.ApiWords;
 import org.carrel.domain.user.Principal;
-import org.carrel.domain.user.Scope;
 import org.carrel.http.Request.Proof;
 import org.carrel.rest.Passwords.Checked;
 
@@ -25,10 +24,8 @@ final class FreshProof {
         this.csrf = csrf;
     }
 
-    /// @param orMachine whoever may use this node's own socket needs none: they could change its files as well
-    Principal of(ApiCall apiCall, boolean orMachine) throws InterruptedException {
+    Principal of(ApiCall apiCall) throws InterruptedException {
         Proof proof = apiCall.request().proof();
-        if (orMachine && proof == Proof.LOCAL) return apiCall.asker();
         Optional<String[]> credentials = basic(apiCall);
         if (credentials.isPresent())
             return check(apiCall, credentials.get()[0], credentials.get()[1]);
@@ -47,13 +44,6 @@ final class FreshProof {
                     "re-authentication required; confirm your password at " + ApiWords.CONFIRMATION
                             + " and try again"));
         return apiCall.asker();
-    }
-
-    /// For what programs do again and again: a token that was made for just this is as good.
-    Principal orPublishToken(ApiCall apiCall) throws InterruptedException {
-        if (apiCall.request().proof() != Proof.TOKEN) return of(apiCall, true);
-        if (apiCall.asker().may(Scope.PUBLISH)) return apiCall.asker();
-        throw apiCall.refuse(403, "permission denied: this needs the scope \"publish\"");
     }
 
     Principal check(ApiCall apiCall, String user, String password) throws InterruptedException {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.api.ApiWords;
 import org.carrel.api.HistoryInfo;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.HistoryQuery;
@@ -41,6 +42,7 @@ final class HistoryResources {
                         ApiWords.HISTORY,
                         "history",
                         "List sessions that ended in the last month, starting with the most recent")
+                .to(AccessRule.USE)
                 .parameter(
                         "user",
                         Type.TEXT,

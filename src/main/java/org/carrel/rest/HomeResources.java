@@ -13,6 +13,7 @@ import org.carrel.api.HomeInfo;
 import org.carrel.api.HomeMoveRequest;
 import org.carrel.api.HomeReplicaInfo;
 import org.carrel.api.Items;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.Owner;
@@ -28,7 +29,6 @@ import org.carrel.port.OtherNode;
 import org.carrel.port.Replicas;
 import org.carrel.port.View;
 import org.carrel.port.Views;
-import org.carrel.rest.Route.Access;
 import org.carrel.rest.Route.Shape;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +65,7 @@ final class HomeResources {
         Shape one = new Shape.Record(HomeInfo.class);
         return List.of(
                 Route.get(ApiWords.HOMES, "listHomes", "List users' home directories and the nodes that store them")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .answers(
                                 200,
                                 new Shape.ListOf(HomeInfo.class),
@@ -75,12 +75,14 @@ final class HomeResources {
                                 ONE,
                                 "getHome",
                                 "Get the location of a home directory. Only administrators can specify another user")
+                        .to(AccessRule.USE)
                         .answers(200, one, "the response contains the location of the home directory")
                         .fails(
                                 404,
                                 "the user does not exist, or you asked about another user and are not an administrator")
                         .by(this::one),
                 Route.post(ONE + "/restore", "restoreHome", "Restore a user's home directory from its newest replica")
+                        .to(AccessRule.USE)
                         .answers(200, one, "the home directory was restored on the node that stored the replica")
                         .fails(
                                 404,
@@ -91,7 +93,7 @@ final class HomeResources {
                                         + " replica, or the node that stores it is still reachable")
                         .by(this::restore),
                 Route.post(ONE + "/move", "moveHome", "Move a user's home directory to another node")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .takes(HomeMoveRequest.class)
                         .answers(
                                 202,

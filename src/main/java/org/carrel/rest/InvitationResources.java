@@ -8,6 +8,7 @@ import java.util.Set;
 import org.carrel.api.ApiWords;
 import org.carrel.api.InvitationAnswer;
 import org.carrel.api.InvitationRequest;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.http.Answer;
 import org.carrel.http.Request.Proof;
 import org.carrel.port.Audit;
@@ -15,7 +16,6 @@ import org.carrel.port.Audit.Entry;
 import org.carrel.port.Audit.What;
 import org.carrel.port.Invites;
 import org.carrel.port.Invites.Invited;
-import org.carrel.rest.Route.Access;
 import org.carrel.rest.Route.Shape;
 
 /// Tokens by which machines join the cluster. A machine that joined can act for every user, which is more than an
@@ -40,7 +40,7 @@ final class InvitationResources {
                         "invite",
                         "Create a token that lets a new node join the cluster. This"
                                 + " request must be sent to an existing node's local socket")
-                .to(Access.ADMIN)
+                .to(AccessRule.ADMIN)
                 .takes(InvitationRequest.class)
                 .answers(
                         201,

@@ -6,11 +6,11 @@ import java.util.List;
 import org.carrel.api.ApiWords;
 import org.carrel.api.Items;
 import org.carrel.api.MachineAccountInfo;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.UserId;
 import org.carrel.http.Answer;
 import org.carrel.port.Nodes;
 import org.carrel.port.Views;
-import org.carrel.rest.Route.Access;
 import org.carrel.rest.Route.Shape;
 
 /// As which account somebody would work on each machine, also before their first sign-in. Machines have `PATIENCE`
@@ -22,7 +22,7 @@ record MachineAccountResources(Views views, Nodes nodes) {
     List<Route> routes() {
         return List.of(Route.get(
                         ALL, "listMachineAccounts", "Show which Linux account would run a user's sessions on each node")
-                .to(Access.ADMIN)
+                .to(AccessRule.ADMIN)
                 .answers(
                         200,
                         new Shape.ListOf(MachineAccountInfo.class),

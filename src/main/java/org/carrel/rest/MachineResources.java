@@ -9,6 +9,7 @@ import org.carrel.api.ApiWords;
 import org.carrel.api.Items;
 import org.carrel.api.LineInfo;
 import org.carrel.api.MachineInfo;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.route.MachinePath;
 import org.carrel.domain.user.UserId;
@@ -43,6 +44,7 @@ final class MachineResources {
     List<Route> routes() {
         return List.of(
                 Route.get(ApiWords.MACHINES, "listMachines", "List the cloud machines that are assigned to you")
+                        .to(AccessRule.USE)
                         .answers(
                                 200,
                                 new Shape.ListOf(MachineInfo.class),
@@ -53,6 +55,7 @@ final class MachineResources {
                                 ONE + "/events",
                                 "followMachine",
                                 "Wait in line for a cloud machine; you keep your place while this event stream is open")
+                        .to(AccessRule.USE)
                         .answers(
                                 200,
                                 new Shape.Stream(),
@@ -62,6 +65,7 @@ final class MachineResources {
                         .fails(429, "too many event streams are open")
                         .by(this::follow),
                 Route.delete(ONE, "giveMachineBack", "Release your cloud machine, or stop waiting for a machine")
+                        .to(AccessRule.USE)
                         .answers(
                                 204,
                                 new Shape.Nothing(),

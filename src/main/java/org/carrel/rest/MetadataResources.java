@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import org.carrel.api.ApiWords;
 import org.carrel.api.MetadataInfo;
 import org.carrel.api.MetadataRequest;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.Metadata;
 import org.carrel.http.Answer;
@@ -19,7 +20,6 @@ import org.carrel.port.Audit.What;
 import org.carrel.port.Nodes;
 import org.carrel.port.View;
 import org.carrel.port.Views;
-import org.carrel.rest.Route.Access;
 import org.carrel.rest.Route.Shape;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +43,7 @@ final class MetadataResources {
         Shape all = new Shape.Record(MetadataInfo.class);
         return List.of(
                 Route.get(ALL, "getMetadata", "Get a node's metadata directly from that node")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .answers(200, all, "the response contains all metadata entries of the node")
                         .fails(404, "the node does not exist")
                         .fails(503, "the node is not responding")
@@ -52,7 +52,7 @@ final class MetadataResources {
                                 ALL,
                                 "changeMetadata",
                                 "Set or remove metadata entries of a node. All changes are applied together")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .takes(MetadataRequest.class)
                         .answers(
                                 200,

@@ -12,6 +12,7 @@ import org.carrel.api.HappenedInfo;
 import org.carrel.api.Items;
 import org.carrel.api.NodeInfo;
 import org.carrel.api.TroubleInfo;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.http.Answer;
 import org.carrel.port.Audit;
@@ -26,7 +27,6 @@ import org.carrel.port.ShutOuts;
 import org.carrel.port.Troubles;
 import org.carrel.port.View;
 import org.carrel.port.Views;
-import org.carrel.rest.Route.Access;
 import org.carrel.rest.Route.Shape;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,9 +68,11 @@ final class NodeResources {
         Shape one = new Shape.Record(NodeInfo.class);
         return List.of(
                 Route.get(ApiWords.NODES, "listNodes", "List the nodes")
+                        .to(AccessRule.USE)
                         .answers(200, new Shape.ListOf(NodeInfo.class), "the nodes")
                         .by(this::list),
                 Route.get(ONE, "getNode", "Get a node")
+                        .to(AccessRule.USE)
                         .answers(200, one, "the node")
                         .fails(404, "the node does not exist")
                         .by(this::one),
@@ -78,13 +80,13 @@ final class NodeResources {
                                 ONE + "/drain",
                                 "drainNode",
                                 "Drain a node: it accepts no new sessions, and existing sessions keep running")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .answers(200, one, "the node")
                         .fails(404, "the node does not exist")
                         .fails(503, "the node is not responding")
                         .by(apiCall -> drain(apiCall, true)),
                 Route.post(ONE + "/undrain", "undrainNode", "Let a drained node accept new sessions again")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .answers(200, one, "the node")
                         .fails(404, "the node does not exist")
                         .fails(503, "the node is not responding")
@@ -93,7 +95,7 @@ final class NodeResources {
                                 ONE + "/forget",
                                 "forgetNode",
                                 "Remove a permanently offline node from the cluster's node list")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .takes(ForgetRequest.class)
                         .answers(
                                 202,
@@ -106,20 +108,21 @@ final class NodeResources {
                                         + " status means that the node that handled the request cannot revoke nodes")
                         .by(this::forget),
                 Route.get(ApiWords.TIMELINE, "timeline", "List recent node events, newest first")
+                        .to(AccessRule.USE)
                         .answers(200, new Shape.ListOf(HappenedInfo.class), "at most " + NodeTimeline.MOST + " events")
                         .by(_ -> ApiCall.json(200, new Items<>(nodeTimeline.happened()))),
                 Route.get(
                                 ApiWords.GUESTS,
                                 "listGuests",
                                 "List users who are working directly on the nodes, outside of Carrel sessions")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .answers(
                                 200,
                                 new Shape.ListOf(GuestInfo.class),
                                 "the response lists the users who are signed in directly to RStudio Server")
                         .by(_ -> ApiCall.json(200, new Items<>(guests(views.current())))),
                 Route.get(ApiWords.TROUBLES, "listTroubles", "List problems that need an administrator's attention")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .answers(200, new Shape.ListOf(TroubleInfo.class), "the current problems")
                         .by(this::troubles));
     }

@@ -6,13 +6,13 @@ import java.util.Optional;
 import org.carrel.api.ApiWords;
 import org.carrel.api.Items;
 import org.carrel.api.NoticeInfo;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.portal.Notice;
 import org.carrel.http.Answer;
 import org.carrel.port.Audit;
 import org.carrel.port.Audit.Entry;
 import org.carrel.port.Audit.What;
 import org.carrel.port.Notices;
-import org.carrel.rest.Route.Access;
 import org.carrel.rest.Route.Shape;
 
 /// What all users are told.
@@ -28,6 +28,7 @@ final class NoticeResources {
     List<Route> routes() {
         return List.of(
                 Route.get(ApiWords.NOTICES, "listNotices", "List the notices that are currently shown to all users")
+                        .to(AccessRule.USE)
                         .answers(
                                 200,
                                 new Shape.ListOf(NoticeInfo.class),
@@ -38,7 +39,7 @@ final class NoticeResources {
                                 ApiWords.NOTICES,
                                 "announce",
                                 "Show an announcement to all users, replacing the previous announcement")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .takes(NoticeInfo.class)
                         .answers(
                                 200,
@@ -50,7 +51,7 @@ final class NoticeResources {
                                 ApiWords.NOTICES,
                                 "takeNoticeBack",
                                 "Remove the current announcement; notices from the settings file remain")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .answers(204, new Shape.Nothing(), "the announcement was removed")
                         .fails(409, "this node does not have the gateway role")
                         .by(this::takeBack));

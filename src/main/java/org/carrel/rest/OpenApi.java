@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.carrel.api.Json;
 import org.carrel.api.Problem;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.http.Answer;
-import org.carrel.rest.Route.Access;
 import org.carrel.rest.Route.Outcome;
 import org.carrel.rest.Route.Parameter;
 import org.carrel.rest.Route.Shape;
@@ -171,13 +171,15 @@ final class OpenApi {
         return parameter;
     }
 
-    private static List<Object> security(Access access) {
+    private static List<Object> security(AccessRule access) {
         return switch (access) {
             case ANYONE -> List.of();
             case PASSWORD, ADMIN_PASSWORD -> List.of(Map.of("password", List.of()), Map.of("cookie", List.of()));
             case PUBLISH ->
                 List.of(Map.of("token", List.of()), Map.of("password", List.of()), Map.of("cookie", List.of()));
-            case USE, ADMIN, USE_OR_PUBLISH -> List.of(Map.of("token", List.of()), Map.of("cookie", List.of()));
+            case PUBLISH_TOKEN, POOL -> List.of(Map.of("token", List.of()));
+            case USE, ADMIN, USE_OR_PUBLISH, PAGE, ADMIN_PAGE, SESSION, METRICS, NODES ->
+                List.of(Map.of("token", List.of()), Map.of("cookie", List.of()));
         };
     }
 
@@ -195,8 +197,8 @@ final class OpenApi {
         Route.Shape trouble = new Route.Shape.Trouble();
         shared.add(new Outcome(
                 400, "a parameter or the request body is invalid; the 'detail' field says what is wrong", trouble));
-        if (route.access() != Access.ANYONE) shared.add(new Outcome(401, "authentication is required", trouble));
-        if (route.access() != Access.ANYONE)
+        if (route.access() != AccessRule.ANYONE) shared.add(new Outcome(401, "authentication is required", trouble));
+        if (route.access() != AccessRule.ANYONE)
             shared.add(new Outcome(
                     403,
                     "permission denied, or the request failed the cross-site request forgery (CSRF) check",

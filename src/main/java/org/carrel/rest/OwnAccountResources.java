@@ -9,6 +9,7 @@ import org.carrel.api.ConfirmationRequest;
 import org.carrel.api.PasswordRequest;
 import org.carrel.auth.file.PasswordHash;
 import org.carrel.auth.register.UserDesk.Outcome;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 import org.carrel.http.Answer;
@@ -16,7 +17,6 @@ import org.carrel.http.Request.Proof;
 import org.carrel.port.Audit;
 import org.carrel.port.Audit.Entry;
 import org.carrel.port.Audit.What;
-import org.carrel.rest.Route.Access;
 import org.carrel.rest.Route.Shape;
 
 /// One's own password, and proving on a page who one is.
@@ -40,6 +40,7 @@ final class OwnAccountResources {
                                 "confirm",
                                 "Confirm your password. Browsers must do this before"
                                         + " a sensitive change, such as editing a user")
+                        .to(AccessRule.USE)
                         .takes(ConfirmationRequest.class)
                         .answers(
                                 200,
@@ -50,6 +51,7 @@ final class OwnAccountResources {
                         .fails(429, "too many password attempts; the Retry-After header says when to try again")
                         .by(this::confirm),
                 Route.post(ApiWords.OWN_SIGN_OUTS, "signOutElsewhere", "Sign out of all your other browsers")
+                        .to(AccessRule.USE)
                         .answers(
                                 204,
                                 new Shape.Nothing(),
@@ -57,7 +59,7 @@ final class OwnAccountResources {
                                         + " tokens and running app sessions are not affected")
                         .by(this::signOutElsewhere),
                 Route.post(ApiWords.OWN_PASSWORD, "changePassword", "Change your password")
-                        .to(Access.PASSWORD)
+                        .to(AccessRule.PASSWORD)
                         .takes(PasswordRequest.class)
                         .answers(
                                 204,

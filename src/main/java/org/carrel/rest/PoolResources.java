@@ -8,6 +8,7 @@ import org.carrel.api.PoolInfo;
 import org.carrel.api.PoolSizeRequest;
 import org.carrel.api.PoolsInfo;
 import org.carrel.api.RetireRequest;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.http.Answer;
 import org.carrel.port.Audit;
 import org.carrel.port.Audit.Entry;
@@ -15,7 +16,6 @@ import org.carrel.port.Audit.What;
 import org.carrel.port.Pools;
 import org.carrel.port.Pools.Heard;
 import org.carrel.port.Pools.Pool;
-import org.carrel.rest.Route.Access;
 import org.carrel.rest.Route.Shape;
 
 /// Pools of rented machines, for administrators. Every node gives the same answers.
@@ -34,12 +34,12 @@ final class PoolResources {
         Shape one = new Shape.Record(PoolInfo.class);
         return List.of(
                 Route.get(ApiWords.POOLS, "listPools", "List the pools of cloud machines and the machines in each pool")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .answers(200, new Shape.Record(PoolsInfo.class), "the response lists the pools, sorted by name")
                         .fails(503, "the node that manages the machine pool is not responding")
                         .by(apiCall -> ApiCall.json(200, PoolMapper.info(all(apiCall)))),
                 Route.get(ONE, "getPool", "Get a pool")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .answers(200, one, "the pool")
                         .fails(404, "the pool does not exist")
                         .fails(503, "the node that manages the machine pool is not responding")
@@ -68,7 +68,7 @@ final class PoolResources {
 
     private static Route.Builder change(String verb, String id, String summary) {
         return Route.post(ONE + "/" + verb, id, summary)
-                .to(Access.ADMIN)
+                .to(AccessRule.ADMIN)
                 .answers(
                         202,
                         new Shape.Record(PoolInfo.class),

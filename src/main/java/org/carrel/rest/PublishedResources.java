@@ -23,6 +23,7 @@ import org.carrel.api.PublishedSummary;
 import org.carrel.api.PublishedTrustRequest;
 import org.carrel.api.PublishedVariablesRequest;
 import org.carrel.api.PublishedVersion;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.publish.AppVersion;
 import org.carrel.domain.publish.Deployment;
@@ -34,7 +35,6 @@ import org.carrel.http.Answer;
 import org.carrel.port.PublishDesk;
 import org.carrel.port.PublishRefusal;
 import org.carrel.port.Publishing;
-import org.carrel.rest.Route.Access;
 import org.carrel.rest.Route.Parameter.Type;
 import org.carrel.rest.Route.Shape;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +71,7 @@ final class PublishedResources {
                                 ApiWords.PUBLISHED,
                                 "listPublished",
                                 "List the published apps that you own, or all published apps if you are an administrator")
-                        .to(Access.USE_OR_PUBLISH)
+                        .to(AccessRule.USE_OR_PUBLISH)
                         .answers(
                                 200,
                                 new Shape.ListOf(PublishedSummary.class),
@@ -81,7 +81,7 @@ final class PublishedResources {
                                 ApiWords.PUBLISHED,
                                 "createPublished",
                                 "Create an empty published app with you as its only owner")
-                        .to(Access.PUBLISH)
+                        .to(AccessRule.PUBLISH)
                         .takes(PublishedNamesRequest.class)
                         .answers(201, APP, "the app")
                         .fails(
@@ -90,7 +90,7 @@ final class PublishedResources {
                                         + UNHEARD)
                         .by(refusing(this::create)),
                 Route.get(ONE, "showPublished", "Get a published app and its versions")
-                        .to(Access.USE_OR_PUBLISH)
+                        .to(AccessRule.USE_OR_PUBLISH)
                         .answers(200, APP, "the app")
                         .fails(404, NONE)
                         .by(refusing(call -> answer(named(call)))),
@@ -123,7 +123,7 @@ final class PublishedResources {
                                         + " been built, the deployment finishes immediately")
                         .by(refusing(this::deploy)),
                 Route.get(ONE + "/deployments/{id}", "deploymentLog", "Get the status and the log of a deployment")
-                        .to(Access.USE_OR_PUBLISH)
+                        .to(AccessRule.USE_OR_PUBLISH)
                         .parameter(
                                 "first",
                                 Type.WHOLE_NUMBER,
@@ -173,7 +173,7 @@ final class PublishedResources {
     }
 
     private static Route.Builder changing(Route.Builder route) {
-        return route.to(Access.PUBLISH).fails(404, NONE).fails(409, UNHEARD);
+        return route.to(AccessRule.PUBLISH).fails(404, NONE).fails(409, UNHEARD);
     }
 
     private static Route.Resource refusing(Refusable resource) {

@@ -18,6 +18,7 @@ import org.carrel.api.ApiWords;
 import org.carrel.api.GrantRequest;
 import org.carrel.api.Items;
 import org.carrel.api.QuotaInfo;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.Metadata;
 import org.carrel.domain.quota.Grant;
@@ -33,7 +34,6 @@ import org.carrel.port.OtherNode;
 import org.carrel.port.UsageReports;
 import org.carrel.port.View;
 import org.carrel.port.Views;
-import org.carrel.rest.Route.Access;
 import org.carrel.rest.Route.Parameter.Type;
 import org.carrel.rest.Route.Shape;
 
@@ -74,7 +74,7 @@ final class QuotaResources {
                                 ApiWords.QUOTAS,
                                 "listQuotas",
                                 "List users' quotas and current usage; users who have reached a limit are listed first")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .parameter(
                                 "limited",
                                 Type.YES_OR_NO,
@@ -86,6 +86,7 @@ final class QuotaResources {
                                         + " a temporary quota increase, or recorded session time")
                         .by(this::list),
                 Route.get(ONE, "getQuota", "Get a user's quota and usage. Only administrators can specify another user")
+                        .to(AccessRule.USE)
                         .answers(
                                 200,
                                 one,
@@ -96,7 +97,7 @@ final class QuotaResources {
                                 "the user does not exist, or you asked about another user and are not an administrator")
                         .by(this::one),
                 Route.post(ONE + "/grants", "grantMore", "Grant a user a temporary quota increase")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .takes(GrantRequest.class)
                         .answers(
                                 201,
@@ -106,7 +107,7 @@ final class QuotaResources {
                         .fails(409, "this node cannot store any more temporary quota increases")
                         .by(this::grant),
                 Route.delete(ONE + "/grants/{id}", "endGrant", "Revoke a temporary quota increase before it expires")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .answers(204, new Shape.Nothing(), "the temporary quota increase was revoked")
                         .fails(404, "the temporary quota increase does not exist")
                         .fails(503, "the node that stores the temporary quota increase is not responding")

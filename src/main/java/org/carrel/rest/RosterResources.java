@@ -17,12 +17,12 @@ import org.carrel.auth.roster.Roster.UnreadableException;
 import org.carrel.auth.roster.RosterImport;
 import org.carrel.auth.roster.RosterImport.Step;
 import org.carrel.auth.roster.RosterImport.What;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.UserId;
 import org.carrel.http.Answer;
 import org.carrel.port.Audit;
 import org.carrel.port.Audit.Entry;
 import org.carrel.rest.InvitationLetters.Letter;
-import org.carrel.rest.Route.Access;
 import org.carrel.rest.Route.Parameter;
 import org.carrel.rest.Route.Shape;
 
@@ -41,7 +41,7 @@ final class RosterResources {
     List<Route> routes() {
         return List.of(
                 Route.post(ApiWords.ROSTER, "importUsers", "Import users from a class list (CSV) or a users file")
-                        .to(Access.ADMIN_PASSWORD)
+                        .to(AccessRule.ADMIN_PASSWORD)
                         .takesFile("text/csv")
                         .parameter(
                                 "apply",

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.http.Answer;
 
 /// One operation of the REST interface: what the router needs to call it, and what the OpenAPI document says of it.
@@ -17,7 +18,7 @@ record Route(
         PathTemplate path,
         String id,
         String summary,
-        Access access,
+        AccessRule access,
         List<Parameter> parameters,
         Optional<Class<?>> takes,
         Optional<String> file,
@@ -32,27 +33,6 @@ record Route(
     @FunctionalInterface
     interface Resource {
         Answer answer(ApiCall apiCall) throws IOException, InterruptedException;
-    }
-
-    /// Who may call it.
-    enum Access {
-        ANYONE,
-        /// whoever has just proved who they are, see `FreshProof`
-        PASSWORD,
-        /// anybody signed in, with scope `use`
-        USE,
-        /// scope `admin`
-        ADMIN,
-        /// an administrator who has just proved who they are
-        ADMIN_PASSWORD,
-        /// scope `use` or `publish`
-        USE_OR_PUBLISH,
-        /// a token with the scope `publish`, or whoever has just proved who they are
-        PUBLISH;
-
-        boolean isFresh() {
-            return this == PASSWORD || this == ADMIN_PASSWORD || this == PUBLISH;
-        }
     }
 
     /// A parameter behind `?`.
@@ -127,7 +107,7 @@ record Route(
         private final String path;
         private final String id;
         private final String summary;
-        private Access access = Access.USE;
+        private Optional<AccessRule> access = Optional.empty();
         private Optional<Class<?>> takes = Optional.empty();
         private Optional<String> file = Optional.empty();
         private final List<Parameter> parameters = new ArrayList<>();
@@ -140,8 +120,9 @@ record Route(
             this.summary = summary;
         }
 
-        Builder to(Access who) {
-            access = who;
+        /// Required: a route without a rule cannot be built.
+        Builder to(AccessRule rule) {
+            access = Optional.of(rule);
             return this;
         }
 
@@ -171,8 +152,10 @@ record Route(
         }
 
         Route by(Resource resource) {
+            AccessRule rule =
+                    access.orElseThrow(() -> new IllegalStateException("the route " + id + " declares no access rule"));
             return new Route(
-                    method, new PathTemplate(path), id, summary, access, parameters, takes, file, answers, resource);
+                    method, new PathTemplate(path), id, summary, rule, parameters, takes, file, answers, resource);
         }
     }
 }

@@ -11,6 +11,7 @@ import org.carrel.api.Items;
 import org.carrel.api.LaunchRequest;
 import org.carrel.api.LaunchStep;
 import org.carrel.api.ServiceInfo;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Service;
@@ -29,7 +30,6 @@ import org.carrel.port.Audit.What;
 import org.carrel.port.ServiceLauncher;
 import org.carrel.port.ServiceLauncher.Step;
 import org.carrel.port.Views;
-import org.carrel.rest.Route.Access;
 import org.carrel.rest.Route.Shape;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,19 +61,19 @@ final class ServiceResources {
     List<Route> routes() {
         return List.of(
                 Route.get(ApiWords.SERVICES, "listServices", "List the services and their replicas")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .answers(
                                 200,
                                 new Shape.ListOf(ServiceInfo.class),
                                 "the response lists the services, in the same order as in the app catalog")
                         .by(this::list),
                 Route.get(ONE, "getService", "Get a service and its replicas")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .answers(200, new Shape.Record(ServiceInfo.class), "the service")
                         .fails(404, "the service does not exist")
                         .by(apiCall -> ApiCall.json(200, info(service(apiCall)))),
                 Route.post(ONE, "launchService", "Set the number of replicas of a service")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .takes(LaunchRequest.class)
                         .answers(
                                 200,

@@ -11,6 +11,7 @@ import org.carrel.api.ApiWords;
 import org.carrel.api.Items;
 import org.carrel.api.SessionInfo;
 import org.carrel.api.StartRequest;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.machine.NodeName;
@@ -83,6 +84,7 @@ final class SessionResources {
                                 ApiWords.SESSIONS,
                                 "listSessions",
                                 "List your sessions, newest first, including recently ended sessions")
+                        .to(AccessRule.USE)
                         .parameter(
                                 "owner",
                                 Type.TEXT,
@@ -103,6 +105,7 @@ final class SessionResources {
                                 ApiWords.SESSIONS,
                                 "startSession",
                                 "Start a session of an app, or return your existing session")
+                        .to(AccessRule.USE)
                         .takes(StartRequest.class)
                         .answers(201, one, "the session is starting; follow its event stream until it is ready")
                         .answers(200, one, "the session already exists")
@@ -120,6 +123,7 @@ final class SessionResources {
                                         + " are waiting in line. The Retry-After header says when to try again")
                         .by(this::start),
                 Route.get(ONE, "getSession", "Get a session")
+                        .to(AccessRule.USE)
                         .answers(200, one, "the session")
                         .fails(404, "the session does not exist or belongs to another user")
                         .by(apiCall -> ApiCall.json(200, info(session(apiCall), apiCall))),
@@ -127,6 +131,7 @@ final class SessionResources {
                                 ONE,
                                 "stopSession",
                                 "Stop a session gracefully; repeating the request has no further effect")
+                        .to(AccessRule.USE)
                         .parameter(
                                 "reason",
                                 Type.TEXT,
@@ -137,11 +142,13 @@ final class SessionResources {
                         .fails(503, "the node that runs the session is not responding")
                         .by(this::stop),
                 Route.post(ONE + "/extend", "extendSession", "Extend a session by resetting its idle timeout")
+                        .to(AccessRule.USE)
                         .answers(200, one, "the session")
                         .fails(404, "the session does not exist or belongs to another user")
                         .fails(503, "the node that runs the session is not responding")
                         .by(this::extend),
                 Route.get(ONE + "/logs", "getSessionLog", "Get the last lines of a session's log")
+                        .to(AccessRule.USE)
                         .parameter(
                                 "lines",
                                 Type.WHOLE_NUMBER,

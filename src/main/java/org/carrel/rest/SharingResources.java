@@ -7,6 +7,7 @@ import org.carrel.api.JoinRequestInfo;
 import org.carrel.api.ShareLinkInfo;
 import org.carrel.api.ShareRequest;
 import org.carrel.api.SharingInfo;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.sharing.ShareRole;
 import org.carrel.domain.sharing.SharingChange;
@@ -14,7 +15,6 @@ import org.carrel.domain.user.UserId;
 import org.carrel.http.Answer;
 import org.carrel.port.SharingAnswer;
 import org.carrel.port.Views;
-import org.carrel.rest.Route.Access;
 import org.carrel.rest.Route.Shape;
 import org.carrel.rest.SharingDesk.Offered;
 
@@ -41,6 +41,7 @@ final class SharingResources {
         Shape sharing = new Shape.Record(SharingInfo.class);
         return List.of(
                 Route.get(SHARING, "getSharing", "List the users that a session is shared with")
+                        .to(AccessRule.USE)
                         .answers(
                                 200,
                                 sharing,
@@ -53,6 +54,7 @@ final class SharingResources {
                                 SHARING,
                                 "endSharing",
                                 "Stop sharing your session: revoke all share links and remove all participants")
+                        .to(AccessRule.USE)
                         .answers(
                                 200,
                                 sharing,
@@ -64,6 +66,7 @@ final class SharingResources {
                                 LINKS,
                                 "makeShareLink",
                                 "Create a link that invites other users into your session; the link is shown only once")
+                        .to(AccessRule.USE)
                         .takes(ShareRequest.class)
                         .answers(201, new Shape.Record(ShareLinkInfo.class), "the share link")
                         .fails(404, ABSENT)
@@ -73,6 +76,7 @@ final class SharingResources {
                                 LINKS + "/{link}",
                                 "endShareLink",
                                 "Revoke a share link; participants who already joined keep their access")
+                        .to(AccessRule.USE)
                         .answers(200, sharing, "the response contains the updated sharing state of the session")
                         .fails(404, ABSENT)
                         .fails(409, REFUSED)
@@ -81,12 +85,13 @@ final class SharingResources {
                                 PARTICIPANT,
                                 "endStay",
                                 "Remove a participant from a session; the participant cannot rejoin with the same link")
+                        .to(AccessRule.USE)
                         .answers(200, sharing, "the response contains the updated sharing state of the session")
                         .fails(404, ABSENT)
                         .fails(409, REFUSED)
                         .by(apiCall -> change(apiCall, new SharingChange.Dismiss(user(apiCall)))),
                 Route.post(REQUESTS, "askToJoin", "Ask a session's owner for permission to join the session")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .takes(JoinRequestInfo.class)
                         .answers(
                                 200,
@@ -100,6 +105,7 @@ final class SharingResources {
                                 REQUESTS + "/{user}",
                                 "answerJoinRequest",
                                 "Accept or decline an administrator's request to join your session")
+                        .to(AccessRule.USE)
                         .takes(JoinAnswer.class)
                         .answers(200, sharing, "the response contains the updated sharing state of the session")
                         .fails(404, ABSENT)

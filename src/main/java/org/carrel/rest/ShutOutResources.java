@@ -5,13 +5,13 @@ import java.util.List;
 import org.carrel.api.ApiWords;
 import org.carrel.api.Items;
 import org.carrel.api.ShutOutInfo;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.http.Answer;
 import org.carrel.port.Audit;
 import org.carrel.port.Audit.Entry;
 import org.carrel.port.Audit.What;
 import org.carrel.port.ShutOuts;
 import org.carrel.port.ShutOuts.One;
-import org.carrel.rest.Route.Access;
 import org.carrel.rest.Route.Shape;
 
 /// Machines that are shut out: which they are, and letting one in again. Shutting out is a way to forget one
@@ -31,7 +31,7 @@ final class ShutOutResources {
                                 ApiWords.SHUT_OUT,
                                 "listShutOut",
                                 "List the revoked nodes, which can no longer connect to the cluster")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .answers(
                                 200,
                                 new Shape.ListOf(ShutOutInfo.class),
@@ -45,7 +45,7 @@ final class ShutOutResources {
                                 ApiWords.SHUT_OUT + "/{node}",
                                 "letIn",
                                 "Allow a revoked node to connect to the cluster again; specify the node by ID or name")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .answers(
                                 200,
                                 new Shape.Record(ShutOutInfo.class),

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.api.ApiWords;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.SessionKey;
@@ -49,6 +50,7 @@ final class TicketResources {
                                 ONE + "/events",
                                 "followLine",
                                 "Wait in line for a session; you keep your place while this event stream is open")
+                        .to(AccessRule.USE)
                         .parameter("on", Type.TEXT, "start the session on this node")
                         .parameter(
                                 "chosen",
@@ -63,6 +65,7 @@ final class TicketResources {
                         .fails(429, "too many event streams are open")
                         .by(this::follow),
                 Route.delete(ONE, "callOff", "Cancel your request for a session and leave the queue")
+                        .to(AccessRule.USE)
                         .answers(
                                 204,
                                 new Shape.Nothing(),

@@ -16,6 +16,7 @@ import org.carrel.api.SignedTokenRequest;
 import org.carrel.api.TokenAnswer;
 import org.carrel.api.TokenInfo;
 import org.carrel.api.TokenRequest;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.ClientKey;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
@@ -25,7 +26,6 @@ import org.carrel.port.Audit;
 import org.carrel.port.Audit.Entry;
 import org.carrel.port.Audit.What;
 import org.carrel.port.PublishRefusal;
-import org.carrel.rest.Route.Access;
 import org.carrel.rest.Route.Shape;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,13 +52,14 @@ final class TokenResources {
     List<Route> routes() {
         return List.of(
                 Route.get(ApiWords.ME, "me", "Get the authenticated user")
+                        .to(AccessRule.USE)
                         .answers(200, new Shape.Record(Me.class), "the authenticated user")
                         .by(this::me),
                 Route.post(
                                 ApiWords.TOKENS,
                                 "makeToken",
                                 "Create a token; requires your user name and password (HTTP Basic authentication)")
-                        .to(Access.PASSWORD)
+                        .to(AccessRule.PASSWORD)
                         .takes(TokenRequest.class)
                         .answers(
                                 201,
@@ -71,7 +72,7 @@ final class TokenResources {
                                 ApiWords.SIGNED_TOKENS,
                                 "confirmClient",
                                 "Authorize a publishing client to act on your behalf for 365 days")
-                        .to(Access.PASSWORD)
+                        .to(AccessRule.PASSWORD)
                         .takes(SignedTokenRequest.class)
                         .answers(
                                 201,
@@ -81,10 +82,12 @@ final class TokenResources {
                         .fails(429, "too many password attempts; the Retry-After header says when to try again")
                         .by(this::confirm),
                 Route.get(ApiWords.TOKENS, "listTokens", "List your tokens, without their secret values")
+                        .to(AccessRule.USE)
                         .answers(200, new Shape.ListOf(TokenInfo.class), "the tokens")
                         .by(apiCall -> ApiCall.json(
                                 200, new Items<>(tokens.list(apiCall.asker().person())))),
                 Route.delete(ApiWords.TOKENS + "/{id}", "revokeToken", "Revoke a token immediately")
+                        .to(AccessRule.USE)
                         .answers(204, new Shape.Nothing(), "the token was revoked")
                         .fails(404, "the token does not exist or belongs to another user")
                         .by(this::revoke));

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.carrel.api.ApiWords;
 import org.carrel.api.UsageInfo;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.usage.Step;
@@ -34,6 +35,7 @@ final class UsageResources {
 
     List<Route> routes() {
         return List.of(Route.get(ApiWords.USAGE, "usage", "Get a usage report with hours, CPU, memory and cost")
+                .to(AccessRule.USE)
                 .parameter(
                         "by", Type.TEXT, "group the report by `user` (the default), `group`, `app`, `place` or `all`")
                 .parameter(

@@ -24,6 +24,7 @@ import org.carrel.auth.file.PasswordHash;
 import org.carrel.auth.invitation.UserInvitations;
 import org.carrel.auth.invitation.UserInvitations.Invitation;
 import org.carrel.auth.register.UserDesk.Outcome;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.RegisteredUser.State;
 import org.carrel.domain.user.UserId;
@@ -31,7 +32,6 @@ import org.carrel.http.Answer;
 import org.carrel.port.Audit;
 import org.carrel.port.Audit.Entry;
 import org.carrel.port.Audit.What;
-import org.carrel.rest.Route.Access;
 import org.carrel.rest.Route.Shape;
 
 /// Users, for administrators. Those of a users file are shown, and changed there.
@@ -56,14 +56,14 @@ final class UserResources {
     List<Route> routes() {
         return List.of(
                 Route.get(ApiWords.USERS, "listUsers", "List all users, including disabled users")
-                        .to(Access.ADMIN)
+                        .to(AccessRule.ADMIN)
                         .answers(200, new Shape.ListOf(UserInfo.class), "the response lists the users, sorted by name")
                         .by(_ -> ApiCall.json(200, new Items<>(list()))),
                 Route.post(
                                 ApiWords.USERS,
                                 "addUser",
                                 "Add a user. You can set the password, or get an invitation link that lets the user set it")
-                        .to(Access.ADMIN_PASSWORD)
+                        .to(AccessRule.ADMIN_PASSWORD)
                         .takes(NewUserRequest.class)
                         .answers(
                                 201,
@@ -97,7 +97,7 @@ final class UserResources {
                 change("enable", "enableUser", "Enable a disabled user")
                         .by(call -> changed(call, (user, _) -> users.desk().enable(user))),
                 Route.post(ONE + "/sign-out", "signOutUser", "Sign a user out of all browsers")
-                        .to(Access.ADMIN_PASSWORD)
+                        .to(AccessRule.ADMIN_PASSWORD)
                         .answers(
                                 204,
                                 new Shape.Nothing(),
@@ -109,7 +109,7 @@ final class UserResources {
                                 ONE + "/invitation",
                                 "inviteUser",
                                 "Create an invitation link that lets a user set a password")
-                        .to(Access.ADMIN_PASSWORD)
+                        .to(AccessRule.ADMIN_PASSWORD)
                         .answers(
                                 200,
                                 new Shape.Record(UserInvitation.class),
@@ -121,7 +121,7 @@ final class UserResources {
                                 ONE,
                                 "removeUser",
                                 "Remove a user; their files are kept and their app sessions keep running")
-                        .to(Access.ADMIN_PASSWORD)
+                        .to(AccessRule.ADMIN_PASSWORD)
                         .answers(204, new Shape.Nothing(), "the user was removed and can no longer sign in")
                         .fails(404, "the user does not exist or is defined in a users file")
                         .fails(409, "the user cannot be removed right now; the 'detail' field says why")
@@ -130,7 +130,7 @@ final class UserResources {
                                 ApiWords.OPEN_INVITATIONS,
                                 "inviteMany",
                                 "Create an invitation link that lets the students in a class create their own accounts")
-                        .to(Access.ADMIN_PASSWORD)
+                        .to(AccessRule.ADMIN_PASSWORD)
                         .takes(OpenInvitationRequest.class)
                         .answers(
                                 201,
@@ -142,14 +142,14 @@ final class UserResources {
                                 "endInvitations",
                                 "Revoke a group's invitation links, so that students"
                                         + " can no longer use them to create accounts")
-                        .to(Access.ADMIN_PASSWORD)
+                        .to(AccessRule.ADMIN_PASSWORD)
                         .answers(204, new Shape.Nothing(), "the group's existing invitation links were revoked")
                         .by(this::endInvitations));
     }
 
     private static Route.Builder change(String verb, String id, String summary) {
         return Route.post(ONE + "/" + verb, id, summary)
-                .to(Access.ADMIN_PASSWORD)
+                .to(AccessRule.ADMIN_PASSWORD)
                 .answers(200, new Shape.Record(UserInfo.class), "the updated user")
                 .fails(404, "the user does not exist or is defined in a users file")
                 .fails(409, "the user cannot be changed; the 'detail' field says why");

@@ -1,5 +1,6 @@
 package org.carrel.telemetry;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -7,21 +8,30 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.carrel.api.Json;
-import org.carrel.domain.user.Scope;
+import org.carrel.domain.access.AccessPolicy;
+import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.access.Denial;
 import org.carrel.http.Answer;
-import org.carrel.http.Handler;
 import org.carrel.http.Request;
-import org.carrel.http.RequestHead;
+import org.carrel.http.RoutedHandler;
+import org.carrel.http.Routes;
+import org.carrel.http.Routes.Row;
 
 /// `/metrics`, `/health/live` and `/health/ready`, for machines.
 ///
 /// Metrics and the reasons for not being ready are for this machine, or for bearers of scope `metrics` or `admin`; the
 /// bare status of health is for everybody, since load balancers ask for it.
-public final class OpsHandler implements Handler {
+public final class OpsHandler implements RoutedHandler {
     private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
 
     private final Metrics metrics;
     private final List<Check> checks;
+    private final Routes routes = new Routes(
+            List.of(
+                    new Row(Routes.READ, "/metrics", AccessRule.METRICS, _ -> readMetrics()),
+                    new Row(Routes.READ, "/health/live", AccessRule.ANYONE, _ -> live()),
+                    new Row(Routes.READ, "/health/ready", AccessRule.ANYONE, request -> ready(mayRead(request)))),
+            (_, denial) -> refuse(denial));
 
     /// Something that must hold before users are sent here.
     /// @param obstacle a sentence, while it doesn't hold
@@ -33,17 +43,25 @@ public final class OpsHandler implements Handler {
     }
 
     @Override
-    public Answer answer(Request request) {
-        RequestHead head = request.head();
-        if (!head.method().equals("GET") && !head.method().equals("HEAD"))
-            return Answer.text(405, "method not allowed; use GET\n").with("Allow", "GET, HEAD");
-        Answer.Whole answer = switch (head.path()) {
-            case "/metrics" -> mayRead(request) ? readMetrics() : refuse(request);
-            case "/health/live" -> Answer.json(200, Json.bytes(Map.of("live", true)));
-            case "/health/ready" -> ready(mayRead(request));
-            default -> Answer.text(404, "page not found\n");
-        };
-        return answer.with("Cache-Control", "no-store");
+    public Routes routes() {
+        return routes;
+    }
+
+    @Override
+    public Answer unrouted(Request request) {
+        return routes.knows(request.head().path())
+                ? Answer.text(405, "method not allowed; use GET\n").with("Allow", Routes.READ)
+                : Answer.text(404, "page not found\n");
+    }
+
+    @Override
+    public Answer answer(Request request) throws IOException, InterruptedException {
+        Answer answer = RoutedHandler.super.answer(request);
+        return answer instanceof Answer.Whole whole ? whole.with("Cache-Control", "no-store") : answer;
+    }
+
+    private static Answer.Whole live() {
+        return Answer.json(200, Json.bytes(Map.of("live", true)));
     }
 
     private Answer.Whole readMetrics() {
@@ -69,8 +87,8 @@ public final class OpsHandler implements Handler {
         }
     }
 
-    private static Answer.Whole refuse(Request request) {
-        int status = request.principal().isEmpty() ? 401 : 403;
+    private static Answer.Whole refuse(Denial denial) {
+        int status = denial instanceof Denial.MissingScope ? 403 : 401;
         Answer.Whole answer = Answer.text(
                 status,
                 "to read metrics, use a token with the scope `metrics`, or"
@@ -79,19 +97,6 @@ public final class OpsHandler implements Handler {
     }
 
     private static boolean mayRead(Request request) {
-        boolean allowed = request.principal()
-                .filter(who -> who.may(Scope.METRICS) || who.isAdmin())
-                .isPresent();
-        return allowed || isFromThisMachine(request.head());
-    }
-
-    /// A proxy on this machine that nobody declared as trusted makes the whole world look like loopback; such a request
-    /// says on whose behalf it comes, and is then not ours.
-    private static boolean isFromThisMachine(RequestHead head) {
-        return head.remote().isLoopbackAddress()
-                && head.header("X-Forwarded-For").isEmpty()
-                && head.header("Forwarded").isEmpty()
-                && head.header("X-Real-IP").isEmpty()
-                && head.header("Via").isEmpty();
+        return AccessPolicy.allows(request.requester(), AccessRule.METRICS);
     }
 }

@@ -17,6 +17,7 @@ import org.carrel.api.ApiWords;
 import org.carrel.api.CourseRequest;
 import org.carrel.api.Json;
 import org.carrel.api.SignedTokenRequest;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.MachineApp;
@@ -138,7 +139,7 @@ class OpenApiTest {
     void errors_are_as_described_too() throws Exception {
         for (Route route : house.api.routes()) {
             Answer.Whole answer = (Answer.Whole)
-                    (route.access() == Route.Access.ANYONE
+                    (route.access() == AccessRule.ANYONE
                             ? house.api.answer(requestFor(route).with("Accept", "image/png"))
                             : house.api.answer(TestRequest.of(route.method(), pathOf(route))));
             assertThat(answer.status()).as(route.id()).isIn(401, 406);
@@ -184,14 +185,14 @@ class OpenApiTest {
                     .with(ApiWords.CONFIRMATION_HEADER, ApiHouse.CONFIRMED)
                     .json(Json.text(new SignedTokenRequest(
                             "c".repeat(43), SigningClient.ONE.key().text())));
-        if (route.access() == Route.Access.PASSWORD) {
+        if (route.access() == AccessRule.PASSWORD) {
             boolean own = route.id().equals("changePassword");
             return (own ? request.json(NEW_PASSWORD) : request).with("Authorization", password());
         }
         request = request.as("root", "admin");
-        if (route.access() == Route.Access.ADMIN_PASSWORD)
+        if (route.access() == AccessRule.ADMIN_PASSWORD)
             return request.by(request.principal().orElseThrow(), Proof.LOCAL).json(ofUsers(route));
-        if (route.access() == Route.Access.PUBLISH)
+        if (route.access() == AccessRule.PUBLISH)
             return request.with(ApiWords.CONFIRMATION_HEADER, ApiHouse.CONFIRMED)
                     .json(route.id().equals("trustPublished") ? "{\"trusted\":true}" : "{}");
         if (route.id().equals("confirm")) return request.json("{\"password\":\"pw-root\"}");

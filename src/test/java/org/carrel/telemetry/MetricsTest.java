@@ -22,6 +22,7 @@ import org.carrel.http.Request.Proof;
 import org.carrel.http.RequestId;
 import org.carrel.port.Begun;
 import org.carrel.port.SessionRequest;
+import org.carrel.support.AccessMatrix;
 import org.carrel.support.Await;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.TestRequest;
@@ -37,7 +38,7 @@ class MetricsTest {
     private final OpsHandler ops = new OpsHandler(metrics, List.of(new Check("agent", obstacle::get)));
 
     @AfterEach
-    void close() {
+    void close() throws Exception {
         metrics.close();
     }
 
@@ -89,7 +90,7 @@ class MetricsTest {
     }
 
     @Test
-    void the_machine_and_counters_of_others_are_there() {
+    void the_machine_and_counters_of_others_are_there() throws Exception {
         metrics.gauge("carrel.gateway.connections", "open", Map.of(), () -> 42);
         metrics.counter("carrel.gateway.requests", "answered", Map.of("status", "2xx"), () -> 7);
         System.gc(); // nothing may be held weakly
@@ -126,7 +127,7 @@ class MetricsTest {
     }
 
     @Test
-    void a_check_that_breaks_does_not_hold() {
+    void a_check_that_breaks_does_not_hold() throws Exception {
         OpsHandler broken = new OpsHandler(metrics, List.of(new Check("disk", () -> {
             throw new IllegalStateException("boom");
         })));
@@ -135,7 +136,7 @@ class MetricsTest {
     }
 
     @Test
-    void other_methods_and_pages_are_refused() {
+    void other_methods_and_pages_are_refused() throws Exception {
         assertThat(status(TestRequest.post("/metrics"))).isEqualTo(405);
         assertThat(status(TestRequest.get("/health/else"))).isEqualTo(404);
     }
@@ -153,19 +154,25 @@ class MetricsTest {
         Await.until(line, () -> scraped().contains(line));
     }
 
-    private String scraped() {
+    private String scraped() throws Exception {
         return body(TestRequest.get("/metrics"));
     }
 
-    private int status(TestRequest request) {
+    private int status(TestRequest request) throws Exception {
         return ((Answer.Whole) ops.answer(request)).status();
     }
 
-    private String body(TestRequest request) {
+    private String body(TestRequest request) throws Exception {
         return new String(((Answer.Whole) ops.answer(request)).body(), StandardCharsets.UTF_8);
     }
 
     private static InetAddress far() throws Exception {
         return InetAddress.getByAddress(new byte[] {(byte) 192, 0, 2, 7});
+    }
+
+    @Test
+    void every_route_admits_exactly_the_callers_that_its_rule_allows() throws Exception {
+        assertThat(AccessMatrix.check(ops, ops.routes(), it -> !it.startsWith("200 ")))
+                .containsOnly("/health/live", "/health/ready");
     }
 }

@@ -7,9 +7,12 @@ import java.time.InstantSource;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
+import org.carrel.domain.access.AccessPolicy;
+import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.access.Credential;
+import org.carrel.domain.access.Requester;
 import org.carrel.domain.user.ClientKey;
 import org.carrel.domain.user.Principal;
-import org.carrel.domain.user.Scope;
 import org.carrel.http.Request;
 import org.carrel.http.Request.Proof;
 import org.carrel.http.RequestHead;
@@ -48,7 +51,7 @@ record ClientProofs(Publishing publishing, SignedTokens tokens, InstantSource wa
         Optional<String> signed = signedToken(request);
         Principal who = signed.isPresent() ? signer(request.head(), signed.get()) : keyHolder(request);
         publishing.requirePublisher(who);
-        if (!who.may(Scope.PUBLISH))
+        if (!AccessPolicy.allows(Requester.of(Credential.TOKEN, who), AccessRule.PUBLISH_TOKEN))
             throw new PublishRefusal(403, "this token does not have the `publish` scope; " + NEW_KEY);
         return who;
     }

@@ -3,6 +3,7 @@ package org.carrel.compat.connect;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.carrel.http.Answer;
@@ -26,6 +27,8 @@ public final class ConnectFace implements Handler {
         Answer.Whole answer(ConnectCall call) throws PublishRefusal, IOException, InterruptedException;
     }
 
+    /// Every row has the rule `PUBLISH_TOKEN`: a `ConnectCall` needs the principal that `ClientProofs.publisher`
+    /// returns.
     private record Row(String method, Pattern path, Call call) {
         /// @param path `*` stands for one segment
         Row(String method, String path, Call call) {
@@ -69,6 +72,11 @@ public final class ConnectFace implements Handler {
                 new Row("POST", "/applications/*/upload", deploys::uploadToApplication),
                 new Row("POST", "/applications/*/deploy", deploys::deployApplication),
                 new Row("GET", "/tasks/*", deploys::taskOfApplication));
+    }
+
+    /// The method and the path pattern of each call that requires a publisher.
+    List<Map.Entry<String, Pattern>> calls() {
+        return table.stream().map(row -> Map.entry(row.method(), row.path())).toList();
     }
 
     public static boolean knows(String path) {

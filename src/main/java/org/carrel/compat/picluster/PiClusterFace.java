@@ -7,13 +7,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.carrel.api.Json;
+import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.access.Denial;
 import org.carrel.domain.node.Metadata;
 import org.carrel.domain.user.Principal;
-import org.carrel.domain.user.Scope;
 import org.carrel.http.Answer;
-import org.carrel.http.Handler;
 import org.carrel.http.Request;
 import org.carrel.http.Request.Proof;
+import org.carrel.http.RoutedHandler;
+import org.carrel.http.Routes;
+import org.carrel.http.Routes.Row;
 import org.carrel.port.Audit;
 import org.carrel.port.Audit.Entry;
 import org.carrel.port.Audit.What;
@@ -22,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The words of the older cluster; see the package.
-public final class PiClusterFace implements Handler {
+public final class PiClusterFace implements RoutedHandler {
     private static final Logger log = LoggerFactory.getLogger(PiClusterFace.class);
     private static final String NODES = "/nodes/";
     private static final String META_DATA = "/meta-data/";
@@ -35,6 +38,11 @@ public final class PiClusterFace implements Handler {
     private final NodeTable nodes;
     private final MetadataStore metadata;
     private final Audit audit;
+    private final Routes routes = new Routes(
+            List.of(
+                    new Row(Routes.ANY_METHOD, NODES + "*", AccessRule.NODES, this::serve),
+                    new Row(Routes.ANY_METHOD, META_DATA + "*", AccessRule.NODES, this::serve)),
+            (_, denial) -> refuse(denial));
 
     /// @param metadata of this node
     public PiClusterFace(NodeTable nodes, MetadataStore metadata, Audit audit) {
@@ -49,20 +57,30 @@ public final class PiClusterFace implements Handler {
     }
 
     @Override
-    public Answer answer(Request request) throws IOException {
-        Optional<Principal> who = request.principal();
-        if (who.isEmpty())
-            return no(
-                            401,
-                            "authentication required; send a token with the scope"
-                                    + " \"nodes\" in the header `Authorization: Bearer …`")
-                    .with("WWW-Authenticate", "Bearer realm=\"carrel\"");
-        if (!who.get().may(Scope.NODES))
+    public Routes routes() {
+        return routes;
+    }
+
+    @Override
+    public Answer unrouted(Request request) {
+        return no(404, "resource not found");
+    }
+
+    private static Answer refuse(Denial denial) {
+        if (denial instanceof Denial.MissingScope)
             return no(403, "permission denied: the token does not have the scope \"nodes\"");
+        return no(
+                        401,
+                        "authentication required; send a token with the scope"
+                                + " \"nodes\" in the header `Authorization: Bearer …`")
+                .with("WWW-Authenticate", "Bearer realm=\"carrel\"");
+    }
+
+    private Answer serve(Request request) throws IOException {
         String path = request.head().path();
         return switch (request.head().method()) {
             case "GET", "HEAD" -> shown(path);
-            case "PUT" -> changed(request, who.get(), path);
+            case "PUT" -> changed(request, request.principal().orElseThrow(), path);
             default -> no(405, "method not allowed; use GET or PUT").with("Allow", "GET, HEAD, PUT");
         };
     }

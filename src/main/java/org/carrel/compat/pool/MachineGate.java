@@ -15,12 +15,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.pool.SlotState;
 import org.carrel.domain.route.MachinePath;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
-import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.port.AccessRequest;
 import org.carrel.port.AccessRequest.Traffic;
@@ -108,7 +108,8 @@ public final class MachineGate implements Admission, Machines, AutoCloseable {
         Verdict verdict = sessions.admit(accessRequest);
         boolean isAsked = verdict instanceof Verdict.Absent
                 && accessRequest.kind() != Traffic.TCP
-                && accessRequest.by().may(Scope.USE);
+                && accessRequest.by().user() instanceof UserId
+                && AccessPolicy.opensSessions(accessRequest.by());
         if (!isAsked) return verdict;
         try {
             Machine machine = find(accessRequest.session());

@@ -11,14 +11,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.carrel.api.Json;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.pool.SlotState;
 import org.carrel.domain.user.Principal;
-import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.http.Answer;
-import org.carrel.http.Handler;
 import org.carrel.http.Request;
-import org.carrel.http.Request.Proof;
+import org.carrel.http.RoutedHandler;
+import org.carrel.http.Routes;
+import org.carrel.http.Routes.Row;
 import org.carrel.port.Audit;
 import org.carrel.port.Audit.Entry;
 import org.carrel.port.Audit.What;
@@ -32,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The commands of the older pool service; see the package.
-public final class PoolFace implements Handler {
+public final class PoolFace implements RoutedHandler {
     public static final String PATH = "/pool";
     private static final Logger log = LoggerFactory.getLogger(PoolFace.class);
     private static final String RSTUDIO = "RStudio";
@@ -41,6 +42,8 @@ public final class PoolFace implements Handler {
 
     private final Pools pools;
     private final Audit audit;
+    private final Routes routes =
+            new Routes(List.of(new Row("POST", PATH, AccessRule.POOL, this::serve)), (_, _) -> refuse());
 
     public PoolFace(Pools pools, Audit audit) {
         this.pools = pools;
@@ -83,11 +86,18 @@ public final class PoolFace implements Handler {
     }
 
     @Override
-    public Answer answer(Request request) throws IOException, InterruptedException {
+    public Routes routes() {
+        return routes;
+    }
+
+    @Override
+    public Answer unrouted(Request request) {
+        return no(405, "method not allowed; use POST").with("Allow", "POST");
+    }
+
+    private Answer serve(Request request) throws IOException, InterruptedException {
         try {
-            if (!request.head().method().equals("POST"))
-                return no(405, "method not allowed; use POST").with("Allow", "POST");
-            return json(answer(request, mayAsk(request)));
+            return json(answer(request, request.principal().orElseThrow()));
         } catch (Refused refused) {
             return no(refused.status, String.valueOf(refused.getMessage()));
         } catch (Json.BadJson bad) {
@@ -95,14 +105,11 @@ public final class PoolFace implements Handler {
         }
     }
 
-    /// A cookie isn't enough: a page of another site could make a browser send it.
-    private static Principal mayAsk(Request request) throws Refused {
-        return request.principal()
-                .filter(who -> who.may(Scope.POOL) && request.proof() != Proof.COOKIE)
-                .orElseThrow(() -> new Refused(
-                        403,
-                        "authentication required; send a token with the scope"
-                                + " \"pool\" in the header `Authorization: carrel_…`"));
+    private static Answer refuse() {
+        return no(
+                403,
+                "authentication required; send a token with the scope"
+                        + " \"pool\" in the header `Authorization: carrel_…`");
     }
 
     private Map<String, Object> answer(Request request, Principal by)

@@ -6,27 +6,47 @@ import java.util.Optional;
 import org.carrel.api.SessionInfo;
 import org.carrel.compat.shinyproxy.OwnApi.Refused;
 import org.carrel.compat.shinyproxy.OwnApi.Started;
+import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.access.Denial;
 import org.carrel.http.Answer;
 import org.carrel.http.Handler;
 import org.carrel.http.Request;
 import org.carrel.http.Request.Proof;
 import org.carrel.http.RequestHead;
+import org.carrel.http.RoutedHandler;
+import org.carrel.http.Routes;
+import org.carrel.http.Routes.Row;
 import org.carrel.port.Views;
 
 /// The words of ShinyProxy; see the package. Here, the addresses that lead somewhere.
-public final class ShinyProxyFace implements Handler {
+public final class ShinyProxyFace implements RoutedHandler {
     private static final String HEARTBEAT = "/heartbeat/";
     private static final List<String> TO_SESSIONS = List.of("/app_proxy/", "/api/route/");
 
     private final OwnApi api;
     private final SessionWait sessionWait;
-    private final Proxies proxies;
+    private final Routes routes;
 
     /// @param api answers `/api/v1/…`
     public ShinyProxyFace(Handler api, Views views) {
         this.api = new OwnApi(api);
         this.sessionWait = new SessionWait(this.api, views);
-        this.proxies = new Proxies(this.api, sessionWait);
+        Proxies proxies = new Proxies(this.api, sessionWait);
+        // Links to apps redirect browsers to the portal. For programs, the REST API decides who may start the app.
+        this.routes = new Routes(
+                List.of(
+                        row("/login", AccessRule.ANYONE, _ -> Answer.redirect(302, "/sign-in")),
+                        row("/logout", AccessRule.ANYONE, _ -> Answer.redirect(302, "/sign-out")),
+                        row("/api/proxy*", AccessRule.USE, proxies),
+                        row("/api/route/*", AccessRule.USE, this::ofSession),
+                        row("/app_proxy/*", AccessRule.USE, this::ofSession),
+                        row(HEARTBEAT + "*", AccessRule.USE, this::ofSession),
+                        row("/app*", AccessRule.ANYONE, this::ofApp)),
+                ShinyProxyFace::refuse);
+    }
+
+    private static Row row(String pattern, AccessRule rule, Handler handler) {
+        return new Row(Routes.ANY_METHOD, pattern, rule, handler);
     }
 
     /// Whether a path of the portal is one of ShinyProxy's and none of ours.
@@ -40,19 +60,39 @@ public final class ShinyProxyFace implements Handler {
     }
 
     @Override
-    public Answer answer(Request request) throws IOException, InterruptedException {
-        String path = request.head().path();
-        if (path.equals("/login")) return Answer.redirect(302, "/sign-in");
-        if (path.equals("/logout")) return Answer.redirect(302, "/sign-out");
-        if (Proxies.knows(path)) return proxies.answer(request);
-        Optional<AppLink> link = AppLink.of(path);
+    public Routes routes() {
+        return routes;
+    }
+
+    @Override
+    public Answer unrouted(Request request) {
+        return ProxyAnswers.forbidden();
+    }
+
+    private static Answer refuse(Request request, Denial denial) {
+        int status = denial instanceof Denial.MissingScope ? 403 : 401;
+        Answer.Whole absent = Proxies.knows(request.head().path()) ? ProxyAnswers.forbidden() : ProxyAnswers.gone();
+        return ProxyAnswers.refused(new Refused(Answer.empty(status)), absent);
+    }
+
+    private Answer ofApp(Request request) throws IOException, InterruptedException {
+        Optional<AppLink> link = AppLink.of(request.head().path());
         try {
-            if (link.isPresent()) return toApp(request, link.get());
-            Optional<String> below = toSession(path);
-            if (below.isPresent()) return toSession(request, below.get());
-            return heartbeat(request, path.substring(HEARTBEAT.length()));
+            return link.isPresent() ? toApp(request, link.get()) : unrouted(request);
         } catch (Refused no) {
-            return ProxyAnswers.refused(no, link.isPresent() ? ProxyAnswers.forbidden() : ProxyAnswers.gone());
+            return ProxyAnswers.refused(no, ProxyAnswers.forbidden());
+        }
+    }
+
+    private Answer ofSession(Request request) throws IOException, InterruptedException {
+        String path = request.head().path();
+        Optional<String> below = toSession(path);
+        try {
+            return below.isPresent()
+                    ? toSession(request, below.get())
+                    : heartbeat(request, path.substring(HEARTBEAT.length()));
+        } catch (Refused no) {
+            return ProxyAnswers.refused(no, ProxyAnswers.gone());
         }
     }
 

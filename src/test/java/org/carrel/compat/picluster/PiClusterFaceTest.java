@@ -3,7 +3,6 @@ package org.carrel.compat.picluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +24,7 @@ import org.carrel.http.Request.Proof;
 import org.carrel.port.Audit;
 import org.carrel.port.NodeFacts;
 import org.carrel.port.OtherNode;
+import org.carrel.support.AccessMatrix;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.TestRequest;
 import org.junit.jupiter.api.BeforeEach;
@@ -120,12 +120,12 @@ class PiClusterFaceTest {
         return json(answer);
     }
 
-    private Answer.Whole ask(TestRequest request) throws IOException {
+    private Answer.Whole ask(TestRequest request) throws Exception {
         assertThat(PiClusterFace.knows(request.path())).isTrue();
         return (Answer.Whole) face.answer(request);
     }
 
-    private static JsonNode json(Answer.Whole answer) throws IOException {
+    private static JsonNode json(Answer.Whole answer) throws Exception {
         return Json.readTree(answer.body());
     }
 
@@ -164,5 +164,11 @@ class PiClusterFaceTest {
                         Set.of(),
                         "",
                         Instant.EPOCH)));
+    }
+
+    @Test
+    void every_route_admits_exactly_the_callers_that_its_rule_allows() throws Exception {
+        assertThat(AccessMatrix.check(face, face.routes(), it -> it.matches("(?s)40[13] .*")))
+                .isEmpty();
     }
 }

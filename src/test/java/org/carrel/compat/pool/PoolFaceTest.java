@@ -18,6 +18,7 @@ import org.carrel.domain.user.UserId;
 import org.carrel.http.Answer;
 import org.carrel.http.Request.Proof;
 import org.carrel.port.Audit;
+import org.carrel.support.AccessMatrix;
 import org.carrel.support.FakePools;
 import org.carrel.support.TestRequest;
 import org.junit.jupiter.api.Test;
@@ -198,5 +199,11 @@ class PoolFaceTest {
 
     private static JsonNode json(Answer.Whole answer) throws Exception {
         return Json.readTree(answer.body());
+    }
+
+    @Test
+    void every_route_admits_exactly_the_callers_that_its_rule_allows() throws Exception {
+        assertThat(AccessMatrix.check(face, face.routes(), it -> it.contains("authentication required")))
+                .isEmpty();
     }
 }

@@ -1,6 +1,7 @@
 package org.carrel.compat.shinyproxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
@@ -12,18 +13,28 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.carrel.api.ApiWords;
 import org.carrel.api.Json;
+import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.http.Answer;
+import org.carrel.http.Handler;
 import org.carrel.http.Header;
 import org.carrel.http.Request.Proof;
+import org.carrel.http.RequestId;
+import org.carrel.http.Routes;
+import org.carrel.port.Begun;
 import org.carrel.rest.ApiHouse;
+import org.carrel.support.AccessMatrix;
 import org.carrel.support.Await;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.TestRequest;
@@ -264,5 +275,36 @@ class ShinyProxyFaceTest {
                 .map(Header::value)
                 .findFirst()
                 .orElse("none: " + text(answer));
+    }
+
+    @Test
+    void only_callers_that_the_rule_allows_reach_apps_and_sessions() throws Exception {
+        assertThat(face.routes().rows())
+                .filteredOn(row -> row.rule() != AccessRule.USE)
+                .extracting(Routes.Row::pattern)
+                .containsOnly("/login", "/logout", "/app*");
+        Predicate<String> isDenial = it -> it.matches("(?s)4(01|03|10) .*");
+        SessionId id = house.agent.begin(
+                                new SessionKey(new UserId("ada"), new AppId("faithful"), "default"),
+                                new RequestId("r1"))
+                        instanceof Begun.Granted(var session)
+                ? session.id()
+                : fail();
+        house.agent.ready(id);
+        for (String route : List.of(
+                "GET /api/proxyspec",
+                "GET /api/proxy",
+                "GET /api/proxy/ID/status",
+                "POST /api/proxy/faithful",
+                "GET /api/route/ID/",
+                "GET /app_proxy/ID/",
+                "POST /heartbeat/ID",
+                "POST /app_direct/faithful/")) {
+            String[] parts = route.replace("ID", id.value()).split(" ");
+            TestRequest request = TestRequest.of(parts[0], parts[1]).with(ApiWords.CSRF_HEADER, "right-token");
+            // The local socket has no user, so it cannot start sessions.
+            Handler router = it -> it.proof() == Proof.LOCAL ? Answer.empty(204) : face.answer(it);
+            AccessMatrix.check(router, request, AccessRule.USE, isDenial);
+        }
     }
 }

@@ -1,0 +1,14 @@
+package org.carrel.domain.access;
+
+import org.carrel.domain.user.Scope;
+
+/// Why a requester does not meet an `AccessRule`. Each API words the denial in its own format.
+public sealed interface Denial {
+    /// The request has no valid credential of a kind that the rule accepts.
+    record Unauthenticated() implements Denial {}
+
+    record MissingScope(Scope scope) implements Denial {}
+
+    /// The requester must send or confirm a password. The rule is then applied again.
+    record PasswordRequired() implements Denial {}
+}

@@ -1,0 +1,30 @@
+package org.carrel.compat.connect;
+
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.carrel.domain.access.AccessRule;
+import org.carrel.port.SignedTokens.Claim;
+import org.carrel.support.AccessMatrix;
+import org.carrel.support.FakePublishing;
+import org.carrel.support.TestClock;
+import org.carrel.support.TestRequest;
+import org.junit.jupiter.api.Test;
+
+/// Every call of the Posit Connect API, with every kind of credential and every combination of scopes.
+class ConnectAccessTest {
+    private static final Pattern DENIAL = Pattern.compile("^401 |does not have the `publish` scope");
+
+    @Test
+    void every_call_requires_a_token_with_the_publish_scope() throws Exception {
+        ConnectFace face = new ConnectFace(new FakePublishing(), _ -> new Claim.Unknown(), new TestClock());
+        for (Map.Entry<String, Pattern> call : face.calls()) {
+            TestRequest request = TestRequest.of(call.getKey(), example(call.getValue()));
+            AccessMatrix.check(face, request, AccessRule.PUBLISH_TOKEN, DENIAL.asPredicate());
+        }
+    }
+
+    /// A path that matches the pattern, with "1" for each parameter and the first of any alternatives.
+    private static String example(Pattern path) {
+        return path.pattern().replace("([^/]+)", "1").replace("/?", "").replaceAll("\\(\\?:([^|]+)[^)]*\\)", "$1");
+    }
+}

@@ -1,0 +1,108 @@
+package org.carrel.support;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.Scope;
+import org.carrel.domain.user.UserId;
+import org.carrel.http.Answer;
+import org.carrel.http.Handler;
+import org.carrel.http.Request.Proof;
+import org.carrel.http.Routes;
+
+/// Calls a route with every kind of credential and every combination of scopes, and compares the result with a table
+/// that is written independently of `AccessPolicy`.
+public final class AccessMatrix {
+    private static final InetAddress ELSEWHERE = InetAddress.ofLiteral("192.0.2.7");
+
+    private AccessMatrix() {}
+
+    private record Caller(Proof proof, Set<Scope> scopes) {
+        boolean has(Scope scope) {
+            return scopes.contains(scope);
+        }
+
+        boolean meets(AccessRule rule) {
+            boolean trusted = proof == Proof.PASSWORD || proof == Proof.LOCAL;
+            boolean publishToken = proof == Proof.TOKEN && has(Scope.PUBLISH);
+            return switch (rule) {
+                case ANYONE -> true;
+                case USE -> has(Scope.USE) || has(Scope.ADMIN);
+                case USE_OR_PUBLISH -> has(Scope.USE) || has(Scope.ADMIN) || has(Scope.PUBLISH);
+                case ADMIN -> has(Scope.ADMIN);
+                case PASSWORD -> proof == Proof.PASSWORD;
+                case ADMIN_PASSWORD -> trusted && has(Scope.ADMIN);
+                case PUBLISH -> trusted || publishToken;
+                case PUBLISH_TOKEN -> publishToken;
+                case PAGE, SESSION -> has(Scope.USE);
+                case ADMIN_PAGE -> has(Scope.USE) && has(Scope.ADMIN);
+                case METRICS -> has(Scope.METRICS) || has(Scope.ADMIN);
+                case NODES -> has(Scope.NODES);
+                case POOL -> has(Scope.POOL) && proof != Proof.COOKIE;
+            };
+        }
+
+        TestRequest send(TestRequest request) {
+            Set<String> groups = has(Scope.ADMIN) ? Set.of("admin", "publishers") : Set.of("publishers");
+            TestRequest remote = request.from(ELSEWHERE);
+            return proof == Proof.NONE ? remote : remote.by(new Principal(new UserId("ada"), groups, scopes), proof);
+        }
+    }
+
+    private static List<Caller> callers() {
+        Set<Scope> all = EnumSet.allOf(Scope.class);
+        List<Caller> callers = new ArrayList<>(List.of(new Caller(Proof.NONE, Set.of()), new Caller(Proof.LOCAL, all)));
+        for (Proof proof : List.of(Proof.COOKIE, Proof.PASSWORD)) {
+            callers.add(new Caller(proof, Set.of(Scope.USE)));
+            callers.add(new Caller(proof, all));
+        }
+        for (int bits = 0; bits < 1 << all.size(); bits++) {
+            Set<Scope> scopes = EnumSet.noneOf(Scope.class);
+            for (Scope scope : all) if ((bits >> scope.ordinal() & 1) == 1) scopes.add(scope);
+            callers.add(new Caller(Proof.TOKEN, scopes));
+        }
+        return callers;
+    }
+
+    /// @param isDenial recognizes the router's denials by their status and body, as in "403 permission denied"
+    public static void check(Handler router, TestRequest request, AccessRule rule, Predicate<String> isDenial)
+            throws Exception {
+        for (Caller caller : callers()) {
+            String response = text(router.answer(caller.send(request)));
+            assertThat(isDenial.test(response))
+                    .as("%s %s (%s) is denied to %s: %.200s", request.method(), request.path(), rule, caller, response)
+                    .isEqualTo(!caller.meets(rule));
+        }
+    }
+
+    /// Checks every row of the table, except the public ones.
+    /// @return the patterns of the public rows
+    public static List<String> check(Handler router, Routes routes, Predicate<String> isDenial) throws Exception {
+        List<String> open = new ArrayList<>();
+        for (Routes.Row row : routes.rows()) {
+            if (row.rule() == AccessRule.ANYONE) {
+                open.add(row.pattern());
+                continue;
+            }
+            String methods = row.methods().replace(Routes.ANY_METHOD, "GET, POST, PUT, DELETE");
+            for (String method : methods.split(", "))
+                check(router, TestRequest.of(method, row.pattern().replace("*", "")), row.rule(), isDenial);
+        }
+        return open;
+    }
+
+    private static String text(Answer answer) {
+        if (answer instanceof Answer.Events(var feed)) feed.close();
+        return answer instanceof Answer.Whole whole
+                ? whole.status() + " " + new String(whole.body(), StandardCharsets.UTF_8)
+                : "200 a stream";
+    }
+}
