@@ -77,13 +77,15 @@ final class OwnAccountResources {
                     "password confirmation is only for browsers. API clients must send the user"
                             + " name and password with the request itself (HTTP Basic authentication)");
         ConfirmationRequest given = apiCall.body(ConfirmationRequest.class);
+        String password =
+                Optional.ofNullable(given.password()).orElseThrow(() -> apiCall.refuse(400, "password: is required"));
         UserId asker = apiCall.asker().person();
         String typed =
                 Optional.ofNullable(given.user()).filter(it -> !it.isBlank()).orElse(asker.value());
         // another status than 401, by which pages know that they are signed out
         Principal proven;
         try {
-            proven = freshProof.check(apiCall, typed, given.password());
+            proven = freshProof.check(apiCall, typed, password);
         } catch (Refusal refusal) {
             throw refusal.answer().status() == 401
                     ? new Refusal(Problems.named(apiCall.head(), 403, "wrong", "incorrect user name or password"))

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Every portal page and toolbar route, with every kind of credential and every combination of scopes.
 class PageAccessTest {
-    private static final Pattern DENIAL =
-            Pattern.compile("^401 |^403 .*(portal pages require|Sign in and try again)", Pattern.DOTALL);
+    private static final Pattern DENIAL = Pattern.compile(
+            "^401 |^302 .*/sign-in|^403 .*(portal pages require|Sign in and try again)", Pattern.DOTALL);
 
     @TempDir
     Path directory;

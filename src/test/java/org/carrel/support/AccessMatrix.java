@@ -72,7 +72,7 @@ public final class AccessMatrix {
         return callers;
     }
 
-    /// @param isDenial recognizes the router's denials by their status and body, as in "403 permission denied"
+    /// @param isDenial recognizes the router's denials in a text made of the status, the headers and the body
     public static void check(Handler router, TestRequest request, AccessRule rule, Predicate<String> isDenial)
             throws Exception {
         for (Caller caller : callers()) {
@@ -102,7 +102,7 @@ public final class AccessMatrix {
     private static String text(Answer answer) {
         if (answer instanceof Answer.Events(var feed)) feed.close();
         return answer instanceof Answer.Whole whole
-                ? whole.status() + " " + new String(whole.body(), StandardCharsets.UTF_8)
+                ? whole.status() + " " + whole.headers() + new String(whole.body(), StandardCharsets.UTF_8)
                 : "200 a stream";
     }
 }

@@ -22,7 +22,7 @@ import org.carrel.port.PublishRefusal;
 import org.carrel.port.Publishing;
 
 /// One app of ada's in path mode, whose first version is live. Every upload is built at once.
-public final class FakePublishing implements Publishing {
+public class FakePublishing implements Publishing {
     public static final String GUID = "0a1b2c3d-0000-4000-8000-000000000001";
     public static final String DEPLOYMENT = "d0";
 

@@ -1,8 +1,10 @@
 package org.carrel.compat.connect;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.user.Principal;
 import org.carrel.port.SignedTokens.Claim;
 import org.carrel.support.AccessMatrix;
 import org.carrel.support.FakePublishing;
@@ -16,7 +18,13 @@ class ConnectAccessTest {
 
     @Test
     void every_call_requires_a_token_with_the_publish_scope() throws Exception {
-        ConnectFace face = new ConnectFace(new FakePublishing(), _ -> new Claim.Unknown(), new TestClock());
+        FakePublishing publishing = new FakePublishing() {
+            @Override
+            public Task await(Principal who, String deployment, int first, Duration wait) {
+                return watch(who, DEPLOYMENT, first, wait);
+            }
+        };
+        ConnectFace face = new ConnectFace(publishing, _ -> new Claim.Unknown(), new TestClock());
         for (Map.Entry<String, Pattern> call : face.calls()) {
             TestRequest request = TestRequest.of(call.getKey(), example(call.getValue()));
             AccessMatrix.check(face, request, AccessRule.PUBLISH_TOKEN, DENIAL.asPredicate());
