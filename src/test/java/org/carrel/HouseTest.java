@@ -61,7 +61,7 @@ class HouseTest {
             Map.entry("publish", Set.of("file", "domain", "api", "http", "port", "launch")),
             Map.entry("mail", Set.of("file", "domain", "config")),
             Map.entry("backup", Set.of("file", "domain", "age", "api", "port")),
-            Map.entry("cli", Set.of("file", "api", "age")),
+            Map.entry("cli", Set.of("file", "api", "age", "backup")),
             Map.entry("hello", Set.of()),
             Map.entry(
                     "server",

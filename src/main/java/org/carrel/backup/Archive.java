@@ -13,58 +13,60 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.carrel.api.Json;
 import org.carrel.file.OutgoingBytes;
 
-/// How a backup is laid out: a tar archive in gzip, with
+/// The layout of a backup, and the code that reads it. A backup is a gzipped tar archive with these entries:
 ///
-///     manifest.json             what is to come
-///     key.tar/000000            the cluster's key, where the node that made the backup has it
+///     manifest.json             the nodes and the parts that they announced
+///     key.tar/000000            the cluster key, if the node that made the backup has it
 ///     n1/files.tar/000000       a node's settings, apps and state, in pieces of at most 1 MiB
 ///     n1/ledger.db/000000
 ///     n1/homes/ada.tar/000000
-///     end.json                  which parts are whole, with their sums; an archive without it is none
+///     end.json                  the checksums of the complete parts; an archive without this entry is invalid
 ///
-/// Nobody knows beforehand how long a home is, and a tar archive wants to know: hence the pieces. Extracted to standard
-/// output, they are the part again: `tar xzOf FILE n1/homes/ada.tar | tar t`.
+/// Parts are split into pieces because tar needs an entry's size in advance, and the size of a home is not known until
+/// it has been read. Extracting to standard output joins the pieces: `tar xzOf FILE n1/homes/ada.tar | tar t`.
 public final class Archive {
     static final int FORMAT = 1;
     static final String MANIFEST = "manifest.json";
     static final String END = "end.json";
     public static final String KEY = "key.tar";
-    private static final int JSON_MOST = 16 << 20;
+    private static final int MAX_JSON_BYTES = 16 << 20;
 
     private Archive() {}
 
-    /// @param format of this layout
-    /// @param made   when it was begun
+    /// @param format the version of this layout
+    /// @param made   when the backup was started
     public record Manifest(int format, Instant made, List<OfNode> nodes) {}
 
-    /// @param settings absolute path of its settings file
-    /// @param state    absolute path of its state directory
-    /// @param parts    as they were announced; `End` says which came
+    /// @param settings the absolute path of the node's settings file
+    /// @param state    the absolute path of its state directory
+    /// @param parts    the parts that it announced; `End` lists those that arrived
     public record OfNode(String name, String version, String settings, String state, List<String> parts) {}
 
-    /// @param parts   whole ones
-    /// @param missing what isn't in it, a sentence each
+    /// @param parts   the parts that arrived completely
+    /// @param missing a message for everything that is not in the backup
     public record End(List<Whole> parts, List<String> missing) {}
 
-    /// @param name of the part, with its node's in front
+    /// @param name the name of the part, prefixed with the name of its node
     /// @param sum  SHA-256 in hex
     public record Whole(String name, long bytes, String sum) {}
 
-    /// An archive that was read to its end, and is what was written.
+    /// An archive that was read to its end.
     public record Checked(Manifest manifest, End end) {}
 
-    /// Takes the parts as they come.
+    /// Receives the parts in the order of the archive.
     public interface Taker {
-        /// @param part with its node's name in front
-        /// @param from what isn't read is passed over
+        /// @param part the name of the part, prefixed with the name of its node
+        /// @param from content that is not read is skipped
         void take(String part, InputStream from) throws IOException, InterruptedException;
     }
 
-    /// Reads all of it.
-    /// @throws IOException when it is damaged, not whole, or of a later Carrel
+    /// Reads the whole archive and verifies the checksum of every part.
+    /// @throws IOException if the archive is damaged or truncated, or has a newer format
     public static Checked check(InputStream archive) throws IOException, InterruptedException {
         Map<String, Whole> found = new HashMap<>();
         Checked checked = read(archive, (part, from) -> {
@@ -72,54 +74,57 @@ public final class Archive {
             long bytes = new DigestInputStream(from, sum).transferTo(OutputStream.nullOutputStream());
             found.put(part, new Whole(part, bytes, HexFormat.of().formatHex(sum.digest())));
         });
-        for (Whole said : checked.end().parts())
-            if (!said.equals(found.get(said.name())))
-                throw new IOException("the archive is damaged: " + said.name() + " does not match its checksum");
+        for (Whole expected : checked.end().parts())
+            if (!expected.equals(found.get(expected.name())))
+                throw new IOException("the archive is damaged: " + expected.name() + " does not match its checksum");
         return checked;
     }
 
     /// @param archive not closed
     public static Checked read(InputStream archive, Taker taker) throws IOException, InterruptedException {
         InputStream unpacked = new BufferedInputStream(new GZIPInputStream(archive, 64 << 10), 64 << 10);
-        TarInput tar = new TarInput(unpacked);
-        Optional<TarEntry> entry = tar.next();
-        if (entry.isEmpty() || !entry.get().name().equals(MANIFEST))
-            throw new IOException("the file is not a Carrel backup");
+        TarArchiveInputStream tar = Tarballs.reader(unpacked);
+        Optional<String> entry = nextName(tar);
+        if (entry.isEmpty() || !entry.get().equals(MANIFEST)) throw new IOException("the file is not a Carrel backup");
         Manifest manifest = json(tar, Manifest.class);
         if (manifest.format() != FORMAT)
             throw new IOException("the backup was created by a newer version of Carrel;"
                     + " restore it with that version or a later one");
-        entry = tar.next();
-        while (entry.isPresent() && !entry.get().name().equals(END)) {
-            String name = entry.get().name();
+        entry = nextName(tar);
+        while (entry.isPresent() && !entry.get().equals(END)) {
+            String name = entry.get();
             int piece = name.lastIndexOf('/');
             if (piece < 0) throw new IOException("the archive is damaged: unexpected entry " + name);
             PartInput part = new PartInput(tar, name.substring(0, piece));
             taker.take(part.name, part);
-            entry = part.behind();
+            entry = part.skipToNextEntry();
         }
         if (entry.isEmpty()) throw new IOException("the archive is incomplete, because the backup was interrupted");
         End end = json(tar, End.class);
-        // what proves that nothing was changed stands at the very end
+        // gzip and age verify their last checksums only when their streams are read to the end.
         unpacked.transferTo(OutputStream.nullOutputStream());
         archive.transferTo(OutputStream.nullOutputStream());
         return new Checked(manifest, end);
     }
 
+    private static Optional<String> nextName(TarArchiveInputStream tar) throws IOException {
+        return Optional.ofNullable(tar.getNextEntry()).map(TarArchiveEntry::getName);
+    }
+
     private static <T> T json(InputStream from, Class<T> type) throws IOException {
-        byte[] bytes = from.readNBytes(JSON_MOST + 1);
-        if (bytes.length > JSON_MOST) throw new IOException("the archive is damaged: its manifest is too large");
+        byte[] bytes = from.readNBytes(MAX_JSON_BYTES + 1);
+        if (bytes.length > MAX_JSON_BYTES) throw new IOException("the archive is damaged: its manifest is too large");
         return Json.readAnswer(bytes, type);
     }
 
-    /// The pieces of one part, one behind the other.
+    /// Joins the pieces of one part.
     private static final class PartInput extends InputStream {
-        private final TarInput tar;
+        private final TarArchiveInputStream tar;
         private final String name;
-        private Optional<TarEntry> next = Optional.empty();
+        private Optional<String> next = Optional.empty();
         private boolean over;
 
-        PartInput(TarInput tar, String name) {
+        PartInput(TarArchiveInputStream tar, String name) {
             this.tar = tar;
             this.name = name;
         }
@@ -136,14 +141,14 @@ public final class Archive {
             while (!over) {
                 int read = tar.read(into, offset, length);
                 if (read > 0) return read;
-                next = tar.next();
-                over = next.filter(entry -> entry.name().startsWith(name + "/")).isEmpty();
+                next = nextName(tar);
+                over = next.filter(entry -> entry.startsWith(name + "/")).isEmpty();
             }
             return -1;
         }
 
-        /// What stands behind it.
-        Optional<TarEntry> behind() throws IOException {
+        /// @return the name of the first entry after this part
+        Optional<String> skipToNextEntry() throws IOException {
             transferTo(OutputStream.nullOutputStream());
             return next;
         }

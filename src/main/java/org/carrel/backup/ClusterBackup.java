@@ -17,108 +17,121 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.carrel.api.Json;
 import org.carrel.backup.Archive.End;
 import org.carrel.backup.Archive.Manifest;
 import org.carrel.backup.Archive.OfNode;
 import org.carrel.backup.Archive.Whole;
+import org.carrel.domain.backup.Completeness;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.Owner;
 import org.carrel.file.OutgoingBytes;
-import org.carrel.port.BackupDesk;
 import org.carrel.port.BackupDesk.Content;
-import org.carrel.port.BackupDesk.Piece;
 import org.carrel.port.NodeFacts;
 import org.carrel.port.Nodes;
 import org.carrel.port.OtherNode;
 import org.carrel.port.View;
 import org.carrel.port.Views;
 
-/// Collects the parts of all nodes into one archive, one after the other. It encrypts nothing: see `org.carrel.age`. A
-/// node that doesn't answer, or breaks off, is named and doesn't keep the others out.
-public final class ClusterBackup implements Part {
-    private static final int TRIES = 3;
-    /// Parts of one node that fail one behind the other before the rest of it is given up: each may take a minute.
-    private static final int FAILURES_MOST = 3;
+/// Collects the parts of all nodes into one unencrypted archive. A node or part that fails is reported, and the backup
+/// continues with the others.
+public final class ClusterBackup implements BackupCalendar.Writer {
+    /// For parts and for files separately. It keeps `end.json` within the size that `Archive` reads.
+    static final int MAX_MISSING = 1_000;
 
-    /// Empty pieces one behind the other: some minutes.
-    private static final int EMPTY_MOST = 60;
-
-    private static final int NAMED_MOST = 20;
-
-    private static final String HOMES = "homes/";
+    private static final int MAX_NAMED_USERS = 20;
+    /// A failed part can take minutes, so the node is given up if it also fails to respond this many times in a row.
+    private static final int MAX_UNANSWERED = 3;
 
     private final Views views;
     private final Nodes nodes;
-    private final Supplier<HomeLocations> book;
+    private final Supplier<HomeLocations> locations;
     private final Optional<KeyPart> key;
     private final InstantSource time;
 
-    /// @param book where users' files are: who is missing is known by it, too
-    /// @param key  the cluster's, where there is a cluster
+    /// @param locations used to report the users whose homes are missing
+    /// @param key       empty if this node is not in a cluster
     public ClusterBackup(
-            Views views, Nodes nodes, Supplier<HomeLocations> book, Optional<KeyPart> key, InstantSource time) {
+            Views views, Nodes nodes, Supplier<HomeLocations> locations, Optional<KeyPart> key, InstantSource time) {
         this.views = views;
         this.nodes = nodes;
-        this.book = book;
+        this.locations = locations;
         this.key = key;
         this.time = time;
     }
 
     @Override
-    public List<String> write(OutputStream to) throws IOException, InterruptedException {
-        GZIPOutputStream packed = new GZIPOutputStream(to, 64 << 10) {
+    public BackupOutcome write(OutputStream to) throws IOException, InterruptedException {
+        GZIPOutputStream compressed = new GZIPOutputStream(to, 64 << 10) {
             {
-                // much of what people keep is packed already, and more would take longer than the disk
+                // Many user files are already compressed, and a higher level would be slower than the disk.
                 def.setLevel(Deflater.BEST_SPEED);
             }
         };
-        OutputStream buffered = new BufferedOutputStream(packed, 64 << 10);
-        Writing writing = new Writing(new TarOutput(buffered));
-        writing.run();
+        OutputStream buffered = new BufferedOutputStream(compressed, 64 << 10);
+        BackupOutcome outcome = new Writing(Tarballs.writer(buffered)).run();
         buffered.flush();
-        packed.finish();
-        return writing.missing;
+        compressed.finish();
+        return outcome;
     }
 
     private final class Writing {
-        private final TarOutput tar;
-        private final List<Whole> whole = new ArrayList<>();
-        private final List<String> missing = new ArrayList<>();
+        private final TarArchiveOutputStream tar;
+        private final List<Whole> complete = new ArrayList<>();
+        private final MissingList missingParts = new MissingList(MAX_MISSING);
+        private final MissingList missingFiles = new MissingList(MAX_MISSING);
 
-        Writing(TarOutput tar) {
+        Writing(TarArchiveOutputStream tar) {
             this.tar = tar;
         }
 
-        void run() throws IOException, InterruptedException {
+        BackupOutcome run() throws IOException, InterruptedException {
+            HomeLocations atStart = locations.get();
             Map<NodeName, Content> contents = contents();
+            reportHomesOutside(contents.keySet(), atStart);
             List<OfNode> announced = new ArrayList<>();
             contents.forEach((name, content) -> announced.add(
                     new OfNode(name.value(), content.version(), content.settings(), content.state(), content.parts())));
-            tar.add(
-                    Archive.MANIFEST,
-                    Json.bytes(new Manifest(Archive.FORMAT, time.instant(), announced)),
-                    time.instant());
-            if (key.isPresent()) key(key.get());
-            for (NodeName name : contents.keySet())
-                node(name, contents.get(name).parts());
-            tar.add(Archive.END, Json.bytes(new End(whole, missing)), time.instant());
-            tar.end();
+            add(Archive.MANIFEST, Json.bytes(new Manifest(Archive.FORMAT, time.instant(), announced)));
+            if (key.isPresent()) addKey(key.get());
+            for (Map.Entry<NodeName, Content> node : contents.entrySet())
+                addNode(node.getKey(), node.getValue().parts());
+            reportHomesMovedSince(atStart);
+            BackupOutcome outcome = outcome();
+            add(Archive.END, Json.bytes(new End(complete, outcome.missing())));
+            tar.finish();
+            return outcome;
         }
 
-        private void key(KeyPart key) throws IOException {
+        private void add(String name, byte[] content) throws IOException {
+            Tarballs.add(tar, name, content, time.instant());
+        }
+
+        private BackupOutcome outcome() {
+            List<String> parts = missingParts.messages();
+            List<String> files = missingFiles.messages();
+            Completeness completeness = !parts.isEmpty()
+                    ? Completeness.PARTS_MISSING
+                    : !files.isEmpty() ? Completeness.FILES_MISSING : Completeness.COMPLETE;
+            return new BackupOutcome(
+                    completeness, Stream.concat(parts.stream(), files.stream()).toList());
+        }
+
+        private void addKey(KeyPart key) throws IOException {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            missing.addAll(key.write(bytes));
+            key.write(bytes).forEach(missingFiles::add);
             if (key.files().isEmpty()) return;
-            tar.add(Archive.KEY + "/000000", bytes.toByteArray(), time.instant());
+            add(Archive.KEY + "/000000", bytes.toByteArray());
             String sum = HexFormat.of().formatHex(OutgoingBytes.sha256().digest(bytes.toByteArray()));
-            whole.add(new Whole(Archive.KEY, bytes.size(), sum));
+            complete.add(new Whole(Archive.KEY, bytes.size(), sum));
         }
 
-        /// This node's first. Homes that all machines share are taken from the first that has them.
+        /// This node comes first. Shared homes are taken from the first node that has them.
         private Map<NodeName, Content> contents() throws InterruptedException {
             View view = views.current();
             List<NodeName> names =
@@ -126,8 +139,7 @@ public final class ClusterBackup implements Part {
             for (OtherNode other : view.others().values().stream()
                     .sorted(Comparator.comparing(each -> each.name().value()))
                     .toList())
-                if (other.state() == OtherNode.State.UNREACHABLE)
-                    missing.add(silent(other.name(), "the node is unreachable"));
+                if (other.state() == OtherNode.State.UNREACHABLE) reportNode(other.name(), "the node is unreachable");
                 else if (!names.contains(other.name())) names.add(other.name());
             Map<NodeName, Content> contents = new LinkedHashMap<>();
             boolean hasSharedHomes = false;
@@ -136,109 +148,100 @@ public final class ClusterBackup implements Part {
                     Content content = nodes.at(name).backup().content();
                     contents.put(name, hasSharedHomes && content.sharedHomes() ? withoutHomes(content) : content);
                     hasSharedHomes |= content.sharedHomes();
-                } catch (IOException refused) {
-                    missing.add(silent(name, String.valueOf(refused.getMessage())));
+                } catch (IOException failed) {
+                    reportNode(name, String.valueOf(failed.getMessage()));
                 }
-            missing.addAll(homesBeside(contents.keySet()));
             return contents;
         }
 
-        /// Also on machines that were off before this one began, of which it knows nothing else.
-        private List<String> homesBeside(Set<NodeName> answering) {
-            Map<NodeName, List<Owner>> beside = new TreeMap<>(Comparator.comparing(NodeName::value));
-            book.get().entries().forEach((user, home) -> {
-                if (!answering.contains(home.node()))
-                    beside.computeIfAbsent(home.node(), it -> new ArrayList<>()).add(user);
-            });
-            List<String> said = new ArrayList<>();
-            beside.forEach((node, users) -> said.add("the home directories of " + some(users)
-                    + " were not backed up, because they are on a node that could not be backed up: " + node));
-            return said;
+        private void addNode(NodeName node, List<String> parts) throws IOException, InterruptedException {
+            int unanswered = 0;
+            for (String part : parts)
+                if (unanswered == MAX_UNANSWERED) reportPart(node, part, "the node stopped responding");
+                else unanswered = addPart(node, part) || responds(node) ? 0 : unanswered + 1;
         }
 
-        private static String some(List<Owner> users) {
-            String named =
-                    users.stream().sorted().limit(NAMED_MOST).map(Owner::value).collect(Collectors.joining(", "));
-            return users.size() <= NAMED_MOST ? named : named + " and " + (users.size() - NAMED_MOST) + " more";
-        }
-
-        private static String silent(NodeName name, String why) {
-            return "node " + name + " was not backed up: " + why;
-        }
-
-        private static Content withoutHomes(Content content) {
-            return new Content(
-                    content.version(),
-                    content.settings(),
-                    content.state(),
-                    true,
-                    content.parts().stream()
-                            .filter(part -> !part.startsWith(HOMES))
-                            .toList());
-        }
-
-        private void node(NodeName name, List<String> parts) throws IOException, InterruptedException {
-            int failures = 0;
-            for (String part : parts) {
-                if (failures == FAILURES_MOST) {
-                    missing.add(name + ": the part " + part
-                            + " and all later parts of the backup were skipped after repeated failures");
-                    return;
-                }
-                failures = part(name + "/" + part, nodes.at(name).backup(), part) ? 0 : failures + 1;
-            }
-        }
-
-        /// @return whether all of it came
-        private boolean part(String name, BackupDesk desk, String part) throws IOException, InterruptedException {
-            long bytes = 0;
-            int empty = 0;
-            Asking asking = new Asking(name, desk, part);
-            for (long number = 0; ; number++) {
-                Optional<Piece> next = asking.piece(number);
-                if (next.isEmpty()) return false;
-                Piece piece = next.get();
-                empty = piece.bytes().length == 0 ? empty + 1 : 0;
-                if (empty > EMPTY_MOST) {
-                    missing.add(name + " was not backed up: the disk is not responding");
-                    return false;
-                }
-                tar.add(String.format(Locale.ROOT, "%s/%06d", name, number), piece.bytes(), time.instant());
-                bytes += piece.bytes().length;
-                if (!piece.last()) continue;
-                whole.add(new Whole(name, bytes, piece.sum()));
-                String node = name.substring(0, name.indexOf('/'));
-                for (String what : piece.missing()) missing.add(node + ": " + what);
+        private boolean responds(NodeName node) throws InterruptedException {
+            try {
+                nodes.at(node).backup().content();
                 return true;
+            } catch (IOException failed) {
+                return false;
             }
         }
 
-        /// Failures of the other side are noted; those of the archive itself end it.
-        private final class Asking {
-            private final String name;
-            private final BackupDesk desk;
-            private final String part;
-            private String opened = "";
-
-            Asking(String name, BackupDesk desk, String part) {
-                this.name = name;
-                this.desk = desk;
-                this.part = part;
+        /// @return whether the whole part arrived
+        /// @throws IOException only if the archive cannot be written
+        private boolean addPart(NodeName node, String part) throws IOException, InterruptedException {
+            PartDownload download;
+            try {
+                download = new PartDownload(nodes.at(node).backup(), part);
+            } catch (IOException leftTheCluster) {
+                reportPart(node, part, String.valueOf(leftTheCluster.getMessage()));
+                return false;
             }
-
-            Optional<Piece> piece(long number) throws InterruptedException {
-                String why = "";
-                for (int tries = 0; tries < TRIES; tries++)
-                    try {
-                        if (opened.isEmpty()) opened = desk.open(part);
-                        return Optional.of(desk.piece(opened, number));
-                    } catch (IOException failed) {
-                        // what comes later may only say that it was given up
-                        if (why.isEmpty()) why = String.valueOf(failed.getMessage());
+            String name = node + "/" + part;
+            long bytes = 0;
+            while (true)
+                switch (download.next()) {
+                    case PartDownload.Next.Failed(var cause) -> {
+                        reportPart(node, part, cause);
+                        return false;
                     }
-                missing.add(name + " was not backed up: " + why);
-                return Optional.empty();
-            }
+                    case PartDownload.Next.Received(var number, var piece) -> {
+                        add(String.format(Locale.ROOT, "%s/%06d", name, number), piece.bytes());
+                        bytes += piece.bytes().length;
+                        if (!piece.last()) continue;
+                        complete.add(new Whole(name, bytes, piece.sum()));
+                        piece.missing().forEach(message -> missingFiles.add(node + ": " + message));
+                        return true;
+                    }
+                }
         }
+
+        private void reportNode(NodeName node, String cause) {
+            missingParts.add("node " + node + " was not backed up: " + cause);
+        }
+
+        private void reportPart(NodeName node, String part, String cause) {
+            missingParts.add(node + "/" + part + " was not backed up: " + cause);
+        }
+
+        /// This also covers nodes that are no longer cluster members.
+        private void reportHomesOutside(Set<NodeName> included, HomeLocations homes) {
+            Map<NodeName, List<Owner>> outside = new TreeMap<>(Comparator.comparing(NodeName::value));
+            homes.entries().forEach((user, home) -> {
+                if (!included.contains(home.node()))
+                    outside.computeIfAbsent(home.node(), _ -> new ArrayList<>()).add(user);
+            });
+            outside.forEach((node, users) -> missingParts.add("the home directories of " + names(users)
+                    + " were not backed up, because they are on a node that could not be backed up: " + node));
+        }
+
+        /// Such a home may have left its old node before that node was read, and its new node did not announce it.
+        private void reportHomesMovedSince(HomeLocations before) {
+            HomeLocations now = locations.get();
+            List<Owner> moved = before.entries().keySet().stream()
+                    .filter(user -> now.of(user).isPresent() && !now.of(user).equals(before.of(user)))
+                    .toList();
+            if (!moved.isEmpty())
+                missingParts.add("the home directories of " + names(moved)
+                        + " may be missing, because they were moved to another node during the backup");
+        }
+    }
+
+    private static String names(List<Owner> users) {
+        String named =
+                users.stream().sorted().limit(MAX_NAMED_USERS).map(Owner::value).collect(Collectors.joining(", "));
+        return users.size() <= MAX_NAMED_USERS ? named : named + " and " + (users.size() - MAX_NAMED_USERS) + " more";
+    }
+
+    private static Content withoutHomes(Content content) {
+        return new Content(
+                content.version(),
+                content.settings(),
+                content.state(),
+                true,
+                content.parts().stream().filter(part -> !PartNames.isHome(part)).toList());
     }
 }

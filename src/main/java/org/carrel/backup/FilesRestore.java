@@ -2,59 +2,62 @@ package org.carrel.backup;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Optional;
 import java.util.function.Predicate;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
-/// Puts the files of a `FilesPart` where they were. Nothing is lost: another file that is there gets a longer name.
-/// @param kept   what stays as it is, though the backup has it
-/// @param aside  end of the longer names
-/// @param owners whether files can be given to others, as root can
+/// Puts the files of a `FilesPart` back at their original paths. An existing file that differs is renamed, not
+/// overwritten.
+/// @param kept   the paths that stay as they are, although the backup contains them
+/// @param aside  the suffix for renamed files
+/// @param owners whether to restore the owners, which requires root
 public record FilesRestore(Predicate<Path> kept, String aside, boolean owners) {
-    /// @return how many files were there and are others now
+    /// @return the number of existing files that were renamed
     public int put(InputStream from) throws IOException {
-        TarInput tar = new TarInput(from);
+        TarArchiveInputStream tar = Tarballs.reader(from);
         int replaced = 0;
-        for (Optional<TarEntry> next = tar.next(); next.isPresent(); next = tar.next()) {
-            TarEntry entry = next.get();
-            Path path = entry.path();
+        for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
+            Path path = Path.of("/" + entry.getName()).normalize();
             if (kept.test(path)) continue;
             if (path.getParent() != null) Files.createDirectories(path.getParent());
-            switch (entry.type()) {
-                case DIRECTORY -> directory(entry, path);
-                case LINK -> link(entry, path);
-                case FILE -> replaced += file(entry, path, tar) ? 1 : 0;
-            }
+            if (entry.isSymbolicLink()) link(entry, path);
+            else if (entry.isDirectory()) directory(entry, path);
+            else if (file(entry, path, tar)) replaced++;
         }
         return replaced;
     }
 
-    private void directory(TarEntry entry, Path path) throws IOException {
+    private void directory(TarArchiveEntry entry, Path path) throws IOException {
         if (Files.isDirectory(path)) return;
         Files.createDirectory(path);
-        dress(entry, path);
+        setAttributes(entry, path);
     }
 
-    private static void link(TarEntry entry, Path path) throws IOException {
-        if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) Files.createSymbolicLink(path, Path.of(entry.target()));
+    private static void link(TarArchiveEntry entry, Path path) throws IOException {
+        if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS))
+            Files.createSymbolicLink(path, Path.of(entry.getLinkName()));
     }
 
-    private boolean file(TarEntry entry, Path path, InputStream content) throws IOException {
+    private boolean file(TarArchiveEntry entry, Path path, InputStream content) throws IOException {
         Path fresh = Files.createTempFile(
                 path.resolveSibling(""),
                 ".restore.",
                 null,
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         try {
-            Files.copy(content, fresh, StandardCopyOption.REPLACE_EXISTING);
+            // Files.copy would create the file again, and other users could then read a secret.
+            try (OutputStream to = Files.newOutputStream(fresh)) {
+                content.transferTo(to);
+            }
             boolean present = Files.exists(path, LinkOption.NOFOLLOW_LINKS);
             if (present && Files.isRegularFile(path) && Files.mismatch(path, fresh) < 0) return false;
-            dress(entry, fresh);
+            setAttributes(entry, fresh);
             if (present) Files.move(path, path.resolveSibling(path.getFileName() + aside));
             Files.move(fresh, path, StandardCopyOption.ATOMIC_MOVE);
             return present;
@@ -63,12 +66,12 @@ public record FilesRestore(Predicate<Path> kept, String aside, boolean owners) {
         }
     }
 
-    private void dress(TarEntry entry, Path path) throws IOException {
+    private void setAttributes(TarArchiveEntry entry, Path path) throws IOException {
         if (owners) {
-            Files.setAttribute(path, "unix:uid", entry.uid());
-            Files.setAttribute(path, "unix:gid", entry.gid());
+            Files.setAttribute(path, "unix:uid", (int) entry.getLongUserId());
+            Files.setAttribute(path, "unix:gid", (int) entry.getLongGroupId());
         }
-        Files.setAttribute(path, "unix:mode", entry.mode());
-        Files.setLastModifiedTime(path, FileTime.from(entry.changed()));
+        Files.setAttribute(path, "unix:mode", entry.getMode());
+        Files.setLastModifiedTime(path, entry.getLastModifiedTime());
     }
 }

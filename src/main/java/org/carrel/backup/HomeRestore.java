@@ -45,7 +45,7 @@ public final class HomeRestore {
         private final Map<Owner, List<Directory>> directories = new HashMap<>();
 
         public void add(NodeName node, Owner owner, long bytes, InputStream tar) throws IOException {
-            TarArchiveInputStream entries = new TarArchiveInputStream(tar);
+            TarArchiveInputStream entries = Tarballs.reader(tar);
             entries.getNextEntry(); // the directory itself
             boolean hasFiles = entries.getNextEntry() != null;
             directories.computeIfAbsent(owner, _ -> new ArrayList<>()).add(new Directory(node, hasFiles ? bytes : 0));

@@ -7,14 +7,16 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
-/// The key of the cluster, as a tar archive of its directory's files. It never comes from another node: a machine that
-/// was given no key mustn't get one this way.
-/// @param files by name; none where this node joined by a token and can't make other nodes
+/// The cluster key, as a tar archive of the files in its directory. It is always read on the node that makes the
+/// backup, so that a node without the key cannot obtain it from another node.
+/// @param files by name; empty if this node joined with a token
 public record KeyPart(Map<String, byte[]> files) implements Part {
-    private static final int FILE_MOST = 64 << 10;
+    private static final int MAX_FILE_BYTES = 64 << 10;
 
     public KeyPart {
         files = Map.copyOf(files);
@@ -22,9 +24,10 @@ public record KeyPart(Map<String, byte[]> files) implements Part {
 
     @Override
     public List<String> write(OutputStream to) throws IOException {
-        TarOutput tar = new TarOutput(to);
-        for (var file : new TreeMap<>(files).entrySet()) tar.add(file.getKey(), file.getValue(), Instant.EPOCH);
-        tar.end();
+        TarArchiveOutputStream tar = Tarballs.writer(to);
+        for (var file : new TreeMap<>(files).entrySet())
+            Tarballs.add(tar, file.getKey(), file.getValue(), Instant.EPOCH);
+        tar.finish();
         return files.isEmpty()
                 ? List.of("this node joined with a token and does not have the cluster's private key; create the"
                         + " backup on a node that has the key. Example: the node where you ran `carrel init`")
@@ -32,11 +35,11 @@ public record KeyPart(Map<String, byte[]> files) implements Part {
     }
 
     public static KeyPart read(InputStream from) throws IOException {
-        TarInput tar = new TarInput(from);
+        TarArchiveInputStream tar = Tarballs.reader(from);
         Map<String, byte[]> files = new HashMap<>();
-        for (Optional<TarEntry> entry = tar.next(); entry.isPresent(); entry = tar.next()) {
-            String name = entry.get().name();
-            if (!name.matches("[a-z.]{1,20}") || entry.get().size() > FILE_MOST)
+        for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
+            String name = entry.getName();
+            if (!name.matches("[a-z.]{1,20}") || entry.getSize() > MAX_FILE_BYTES)
                 throw new IOException("the archive is damaged: " + name + " is not a valid cluster key file");
             files.put(name, tar.readAllBytes());
         }

@@ -4,13 +4,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 
-/// Something of a backup, written as it is at that moment.
+/// One part of a backup. Its content is read when `write` is called.
 public interface Part {
-    /// Most sentences of what could not be read: more would only say the same.
-    int MISSING_MOST = 20;
-
-    /// @param to not closed
-    /// @return what could not be read, a sentence each; the rest is of use without it
-    /// @throws IOException when what was written is of no use
+    /// @param to stays open
+    /// @return a message for each item that could not be read; the rest of the part is usable
+    /// @throws IOException if what was written is not usable
     List<String> write(OutputStream to) throws IOException, InterruptedException;
 }

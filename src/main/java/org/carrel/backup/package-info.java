@@ -1,5 +1,6 @@
-/// Backups: everything that makes a cluster, in one archive, and its way back.
+/// Backs up a whole cluster into one archive, and restores it.
 ///
-/// `NodeBackup` is one node's part, `ClusterBackup` collects those of all nodes into an archive, and `Archive` says how
-/// it is laid out and reads it. Who keeps an archive encrypts it (`org.carrel.age`).
+/// `NodeBackup` serves the parts of one node, and `ClusterBackup` collects the parts of all nodes. `Archive` describes
+/// the layout and reads it. `BackupCalendar` makes scheduled backups. `FilesRestore` and `HomeRestore` put parts back.
+/// The code that stores an archive also encrypts it, with `org.carrel.age`.
 package org.carrel.backup;

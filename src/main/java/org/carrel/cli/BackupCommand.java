@@ -17,6 +17,7 @@ import org.carrel.api.ApiWords;
 import org.carrel.api.BackupInfo;
 import org.carrel.api.BackupPiece;
 import org.carrel.api.Json;
+import org.carrel.backup.Archive;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -39,18 +40,21 @@ import picocli.CommandLine.Parameters;
             "",
             "Example:",
             "  sudo carrel backup /mnt/usb/lab.age",
-            "  sudo carrel backup lab.age --recipient age1qy8…"
+            "  sudo carrel backup lab.age --recipient age1qy8…",
+            "  carrel backup --verify lab.age"
         })
 final class BackupCommand implements Callable<Integer> {
-    /// between two words on how far it is
-    private static final long SAID_EVERY = 256L << 20;
+    /// The number of bytes between two progress messages.
+    private static final long PROGRESS_BYTES = 256L << 20;
 
     private final CommandEnvironment environment;
 
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "FILE", description = "Backup file to create. The file must not already exist.")
+    @Parameters(
+            paramLabel = "FILE",
+            description = "Backup file to create. Without --verify, the file must not already exist.")
     Path file = Path.of("");
 
     @Option(
@@ -65,12 +69,43 @@ final class BackupCommand implements Callable<Integer> {
             description = "Read the passphrase from this file instead of prompting for it.")
     Optional<Path> passphrase = Optional.empty();
 
+    @Option(
+            names = "--verify",
+            description = "Check an existing backup instead of creating one. The exit code is 0 if the backup is"
+                    + " complete, 5 if it is incomplete, and 1 if it is damaged. Carrel does not have to be running.")
+    boolean verify;
+
+    @Option(
+            names = "--key",
+            paramLabel = "FILE",
+            description = "With --verify: private key file from `age-keygen`, for a backup made with --recipient.")
+    Optional<Path> key = Optional.empty();
+
     BackupCommand(CommandEnvironment environment) {
         this.environment = environment;
     }
 
     @Override
-    public Integer call() throws IOException, Failure {
+    public Integer call() throws IOException, InterruptedException, Failure {
+        List<String> missing = verify ? verify() : create();
+        for (String what : missing) environment.err().println("missing: " + Formatting.clean(what));
+        return missing.isEmpty() ? Exit.OK.code() : Exit.UNAVAILABLE.code();
+    }
+
+    private List<String> verify() throws IOException, InterruptedException, Failure {
+        if (recipient.isPresent())
+            throw new Failure(Exit.USAGE, "--verify needs the private key. Use --key FILE instead of --recipient.");
+        Archive.Checked archive =
+                BackupFile.of(file, key, passphrase, environment).verify();
+        if (server.json) printJson(archive.end().missing());
+        else BackupFile.describe(archive, environment.out());
+        return archive.end().missing();
+    }
+
+    private List<String> create() throws IOException, Failure {
+        if (key.isPresent())
+            throw new Failure(
+                    Exit.USAGE, "--key can only be used with --verify. To encrypt with a key, use --recipient.");
         if (recipient.isPresent() && passphrase.isPresent())
             throw new Failure(Exit.USAGE, "--recipient and --passphrase-file cannot be used together.");
         if (Files.exists(file)) throw new Failure(Exit.USAGE, file + " already exists. Choose another file name.");
@@ -79,15 +114,18 @@ final class BackupCommand implements Callable<Integer> {
                 ? Lock.of(recipient.get())
                 : Lock.ofPassphrase(Passphrase.choose(passphrase, environment));
         List<String> missing = write(client, lock);
-        long bytes = Files.size(file);
-        if (server.json)
-            environment.out().println(Json.pretty(Map.of("file", file.toString(), "bytes", bytes, "missing", missing)));
-        else environment.out().println("Wrote " + file + " (" + Formatting.bytes(bytes) + ").");
-        for (String what : missing) environment.err().println("missing: " + Formatting.clean(what));
-        return missing.isEmpty() ? Exit.OK.code() : Exit.UNAVAILABLE.code();
+        if (server.json) printJson(missing);
+        else environment.out().println("Wrote " + file + " (" + Formatting.bytes(Files.size(file)) + ").");
+        return missing;
     }
 
-    /// Under another name until it is whole.
+    private void printJson(List<String> missing) throws IOException {
+        environment
+                .out()
+                .println(Json.pretty(Map.of("file", file.toString(), "bytes", Files.size(file), "missing", missing)));
+    }
+
+    /// The file gets its final name only when it is complete.
     private List<String> write(ApiClient client, Lock lock) throws IOException {
         Path unfinished = file.resolveSibling(file.getFileName() + ".part");
         Files.deleteIfExists(unfinished);
@@ -115,7 +153,7 @@ final class BackupCommand implements Callable<Integer> {
             archive.write(piece.bytes());
             bytes += piece.bytes().length;
             if (piece.last()) return piece.missing();
-            if (environment.terminal() && bytes % SAID_EVERY == 0 && piece.bytes().length > 0)
+            if (environment.terminal() && bytes % PROGRESS_BYTES == 0 && piece.bytes().length > 0)
                 environment.err().println(Formatting.bytes(bytes) + " written so far");
         }
     }

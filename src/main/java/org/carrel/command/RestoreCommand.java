@@ -1,9 +1,6 @@
 package org.carrel.command;
 
-import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -11,16 +8,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import org.carrel.age.AgeInput;
-import org.carrel.age.AgeKey;
-import org.carrel.age.Unlock;
-import org.carrel.api.TextFile;
-import org.carrel.backup.Archive;
 import org.carrel.backup.Archive.Checked;
 import org.carrel.backup.Archive.OfNode;
 import org.carrel.backup.HomeRestore;
+import org.carrel.cli.BackupFile;
 import org.carrel.cli.CommandEnvironment;
-import org.carrel.cli.Passphrase;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.server.KindRegistry;
 import org.carrel.server.NodeRestore;
@@ -37,8 +29,6 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"", "Example:", "  sudo carrel restore lab.age --list", "  sudo carrel restore lab.age --node n2"})
 public final class RestoreCommand implements Callable<Integer> {
-    private static final int KEY_MOST = 64 << 10;
-
     @Parameters(paramLabel = "FILE", description = "Backup file written by `carrel backup`.")
     private Path file = Path.of("");
 
@@ -67,6 +57,12 @@ public final class RestoreCommand implements Callable<Integer> {
             description = "Read the passphrase from this file instead of prompting for it.")
     private Optional<Path> passphrase = Optional.empty();
 
+    @Option(
+            names = "--keep-settings",
+            description = "Keep the settings file that is on this machine. Use this option after you have"
+                    + " corrected restored settings that were not valid here.")
+    private boolean keepSettings;
+
     @Option(names = "--list", description = "Verify the backup and list its contents without changing anything.")
     private boolean list;
 
@@ -76,16 +72,11 @@ public final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         CommandEnvironment environment = CommandEnvironment.ofThisProcess(List::of);
-        Unlock unlock = unlock(environment);
-        Checked archive;
-        try (InputStream all = open(unlock)) {
-            archive = Archive.check(all);
-        } catch (IOException broken) {
-            throw new IOException(
-                    file + " is not a usable backup, and nothing was changed: " + broken.getMessage(), broken);
-        }
+        BackupFile backup = BackupFile.of(file, key, passphrase, environment);
+        Checked archive = backup.verify();
         if (list) {
-            show(archive);
+            BackupFile.describe(archive, environment.out());
+            archive.end().missing().forEach(what -> environment.out().println("missing: " + what));
             return 0;
         }
         OfNode node = find(name, archive.manifest().nodes());
@@ -99,8 +90,8 @@ public final class RestoreCommand implements Callable<Integer> {
         if (!yes && !(environment.terminal() && isYes(environment, question)))
             throw new IOException("nothing was restored because the restore was not"
                     + " confirmed; use --yes to skip the confirmation");
-        try (NodeRestore restore = new NodeRestore(archive, node, also, KindRegistry.ofThisMachine())) {
-            report(restore.run(() -> open(unlock)), node);
+        try (NodeRestore restore = new NodeRestore(archive, node, also, keepSettings, KindRegistry.ofThisMachine())) {
+            report(restore.run(backup::open), node);
         }
         archive.end().missing().forEach(what -> System.out.println("Missing from the backup: " + what));
         return 0;
@@ -129,24 +120,6 @@ public final class RestoreCommand implements Callable<Integer> {
                 + " Carrel with `systemctl start carrel` or with: carrel up --config " + node.settings());
     }
 
-    private Unlock unlock(CommandEnvironment environment) throws IOException {
-        if (key.isPresent()) return new Unlock.SecretKey(AgeKey.parse(TextFile.read(key.get(), KEY_MOST)));
-        AgeInput.Kind kind;
-        try (InputStream head = new BufferedInputStream(Files.newInputStream(file))) {
-            kind = AgeInput.kind(head);
-        }
-        return switch (kind) {
-            case PASSPHRASE -> new Unlock.Passphrase(Passphrase.read(passphrase, environment));
-            case SECRET_KEY ->
-                throw new IllegalArgumentException(
-                        file + " is encrypted with a public key; specify the matching private key with --key FILE");
-        };
-    }
-
-    private InputStream open(Unlock unlock) throws IOException {
-        return new AgeInput(new BufferedInputStream(Files.newInputStream(file), 256 << 10), unlock);
-    }
-
     private static OfNode find(Optional<String> name, List<OfNode> nodes) {
         String names = nodes.stream().map(OfNode::name).collect(Collectors.joining(", "));
         if (name.isEmpty() && nodes.size() == 1) return nodes.getFirst();
@@ -158,18 +131,6 @@ public final class RestoreCommand implements Callable<Integer> {
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
                         "the backup has no node named " + name.get() + "; it contains: " + names));
-    }
-
-    private static void show(Checked archive) {
-        System.out.println("Backup created " + archive.manifest().made() + ". The file is complete and undamaged.");
-        for (OfNode node : archive.manifest().nodes()) {
-            long homes = node.parts().stream()
-                    .filter(part -> part.startsWith("homes/"))
-                    .count();
-            System.out.println(node.name() + "  Carrel " + node.version() + ", files of " + homes
-                    + " users and services, settings " + node.settings());
-        }
-        archive.end().missing().forEach(what -> System.out.println("missing: " + what));
     }
 
     private static boolean isYes(CommandEnvironment environment, String question) {

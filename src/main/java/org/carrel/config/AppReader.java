@@ -1,7 +1,6 @@
 package org.carrel.config;
 
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -131,7 +130,7 @@ final class AppReader {
         Optional<KindId> kind = section.value("kind", this::kind)
                 .or(given::kind)
                 .or(() -> contained && !section.has("kind") ? kinds.only(KindTrait.RUNS_ANY_IMAGE) : Optional.empty());
-        Optional<String> path = section.value("path", text -> path(text, base)).or(given::path);
+        Optional<String> path = section.file("path", base).map(Path::toString).or(given::path);
         List<String> command = section.words("command");
         String title = title(id, section);
         String description = description(section);
@@ -421,7 +420,7 @@ final class AppReader {
     }
 
     private static Optional<FrontRules.Encrypted> encrypted(SectionReader section, Path base) {
-        Optional<String> clients = section.value("client-ca", text -> path(text, base));
+        Optional<String> clients = section.file("client-ca", base).map(Path::toString);
         if (!section.has("tls-port")) {
             if (clients.isPresent()) section.error("client-ca", "can only be used when `tls-port` is set");
             return Optional.empty();
@@ -507,14 +506,6 @@ final class AppReader {
                                 + " read in /proc, so they are not safe for secrets");
         }
         return environment;
-    }
-
-    private static String path(String text, Path base) {
-        try {
-            return base.resolve(text).toAbsolutePath().normalize().toString();
-        } catch (InvalidPathException wrong) {
-            throw new IllegalArgumentException("must be a path, not \"" + SettingsTree.shown(text) + "\"", wrong);
-        }
     }
 
     static String title(String text) {

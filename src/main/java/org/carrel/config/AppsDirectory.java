@@ -43,6 +43,7 @@ final class AppsDirectory {
     /// @param taken ids that are defined elsewhere and win
     List<Found> scan(Set<AppId> taken, SettingsReport.Collector findings) {
         List<Found> all = new ArrayList<>();
+        findings.addFile(directory);
         for (Path child : children(findings)) {
             String name = child.getFileName().toString();
             if (!looksLikeAnApp(child)) {
@@ -100,6 +101,9 @@ final class AppsDirectory {
                 : new AppReader(kinds, hosts, containers).read(id, new SectionReader(tree, "", own), child, given);
         SettingsReport report = own.report();
         findings.addAll(report);
+        // The directory may be a symbolic link, and its settings may name files outside of it.
+        findings.addFile(child);
+        own.files().forEach(findings::addFile);
         return report.hasErrors() ? Optional.empty() : app;
     }
 

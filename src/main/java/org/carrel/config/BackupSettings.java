@@ -18,8 +18,7 @@ public record BackupSettings(Path to, String recipient, LocalTime at, Duration e
     private static final int USUAL_KEEP = 14;
 
     static Optional<BackupSettings> read(SectionReader section, Path base) {
-        Optional<Path> to =
-                section.value("to", text -> base.resolve(text).toAbsolutePath().normalize());
+        Optional<Path> to = section.location("to", base);
         Optional<String> recipient = section.value("recipient", BackupSettings::recipient);
         for (String key : new String[] {"to", "recipient"})
             if (!section.has(key))

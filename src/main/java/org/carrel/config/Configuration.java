@@ -57,17 +57,18 @@ public record Configuration(
     }
 
     public Loaded load() {
-        return load(false);
+        return load(false, new SettingsReport.Collector());
     }
 
     /// For whoever is about to make the directory of the cluster key: else a named one must be there.
     public Loaded loadToJoin() {
-        return load(true);
+        return load(true, new SettingsReport.Collector());
     }
 
-    private Loaded load(boolean keyComes) {
+    /// @param findings also receives the files that the settings depend on
+    Loaded load(boolean keyComes, SettingsReport.Collector findings) {
         if (fixed.isPresent()) return new Loaded.Usable(fixed.get(), SettingsReport.CLEAN);
-        SettingsReport.Collector findings = new SettingsReport.Collector();
+        findings.addFile(path());
         boolean needed = file.isPresent();
         SettingsTree.Fields tree = SettingsTree.Fields.empty(SourcePosition.of(name()));
         if (needed || Files.exists(path()))

@@ -25,15 +25,12 @@ public record DockerSettings(Path socket, List<String> images, Optional<Path> lo
     }
 
     static DockerSettings read(SectionReader section, Path base) {
-        Path socket = section.value(
-                        "socket", text -> base.resolve(text).toAbsolutePath().normalize())
-                .orElse(USUAL.socket());
+        Path socket = section.location("socket", base).orElse(USUAL.socket());
         List<String> images = section.list("images", DockerSettings::pattern).orElse(List.of()).stream()
                 .limit(IMAGES_MOST + 1L)
                 .toList();
         if (images.size() > IMAGES_MOST) section.error("images", "can have at most " + IMAGES_MOST + " image names");
-        Optional<Path> login = section.value(
-                "login", text -> base.resolve(text).toAbsolutePath().normalize());
+        Optional<Path> login = section.file("login", base);
         section.done();
         return new DockerSettings(socket, images, login);
     }

@@ -3,7 +3,6 @@ package org.carrel.config;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -52,15 +51,13 @@ public record LdapSettings(
                             + " omit both settings to search anonymously");
         List<String> servers = section.list("servers", LdapSettings::server).orElse(List.of());
         if (servers.size() > SERVERS_MOST) section.error("servers", "can have at most " + SERVERS_MOST + " servers");
-        Function<String, Path> file =
-                text -> beside.resolve(text).toAbsolutePath().normalize();
         String base = section.string("base").orElse("");
         return new LdapSettings(
                 servers,
                 section.flag("insecure"),
-                section.value("ca-file", file),
+                section.file("ca-file", beside),
                 section.string("bind"),
-                section.value("password-file", file),
+                section.file("password-file", beside),
                 base,
                 section.string("groups-from").orElse(base),
                 section.string("filter"),

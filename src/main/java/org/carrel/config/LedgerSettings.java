@@ -26,8 +26,7 @@ public record LedgerSettings(Duration keep, Optional<Database> database, Prices 
         Duration keep = section.duration("keep", Duration.ofDays(32), Duration.ofDays(3660), DEFAULT.keep());
         Optional<String> url = section.value("database", LedgerSettings::url);
         Optional<String> user = section.string("user");
-        Optional<Path> password = section.value(
-                "password-file", text -> base.resolve(text).toAbsolutePath().normalize());
+        Optional<Path> password = section.file("password-file", base);
         if (url.isEmpty() && (user.isPresent() || password.isPresent()) && !section.has("database"))
             section.error(user.isPresent() ? "user" : "password-file", "can only be used when ledger.database is set");
         if (password.isPresent() && Files.notExists(password.get()))

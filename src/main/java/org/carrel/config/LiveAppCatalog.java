@@ -70,6 +70,7 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
     private final FileTimeouts files = new FileTimeouts();
     private final Thread watcher;
     private volatile State state;
+    private volatile Inputs inputs = new Inputs(Set.of(), true);
 
     /// @param settings with apps of the file only
     /// @param dropped  apps of the directory, by id
@@ -95,6 +96,10 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
         }
     }
 
+    /// The files and directories that the settings and the apps were read from or refer to.
+    /// @param areValid false while the settings file has errors; the earlier paths are then still included
+    public record Inputs(Set<Path> paths, boolean areValid) {}
+
     private record Known(App app, Optional<String> obstacle, Instant at) {}
 
     private LiveAppCatalog(
@@ -110,7 +115,7 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
         this.logos = new Logos(configuration.path().resolveSibling("logos"));
         this.obstacles = obstacles;
         this.time = time;
-        this.state = withDirectory(settings, Map.of(), Optional.empty());
+        this.state = withDirectory(settings, Map.of(), Optional.empty(), new SettingsReport.Collector());
         this.watcher = Thread.ofPlatform().daemon().name("catalogue").unstarted(this::watch);
     }
 
@@ -203,6 +208,16 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
         }
     }
 
+    /// Reloads first, so that the result matches the settings file on disk.
+    public Inputs inputs() throws IOException, InterruptedException {
+        try {
+            reload();
+        } catch (IllegalStateException failed) {
+            throw new IOException(failed.getMessage(), failed);
+        }
+        return inputs;
+    }
+
     @Override
     public void close() {
         watcher.interrupt();
@@ -258,12 +273,19 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
 
     private SettingsReport read() {
         State before = state;
-        Loaded loaded = configuration.load();
+        SettingsReport.Collector ofFile = new SettingsReport.Collector();
+        SettingsReport.Collector ofDirectory = new SettingsReport.Collector();
+        Loaded loaded = configuration.load(false, ofFile);
         Settings settings = switch (loaded) {
             case Loaded.Usable usable -> usable.settings();
             case Loaded.Unusable unusable -> before.settings();
         };
-        State next = withDirectory(settings, before.dropped(), Optional.of(loaded.report()));
+        State next = withDirectory(settings, before.dropped(), Optional.of(loaded.report()), ofDirectory);
+        Set<Path> paths = new HashSet<>(next.problem().isPresent() ? inputs.paths() : Set.of());
+        paths.addAll(ofFile.files());
+        paths.addAll(ofDirectory.files());
+        paths.add(logos.directory());
+        inputs = new Inputs(Set.copyOf(paths), loaded instanceof Loaded.Usable);
         warnWhenRestartIsNeeded(before.settings(), settings);
         state = next;
         known.keySet().retainAll(next.appIds());
@@ -273,8 +295,11 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
     }
 
     /// Adds the apps of the directory; a directory that is wrong now keeps the app it gave before.
-    private State withDirectory(Settings settings, Map<AppId, App> before, Optional<SettingsReport> ofFile) {
-        SettingsReport.Collector findings = new SettingsReport.Collector();
+    private State withDirectory(
+            Settings settings,
+            Map<AppId, App> before,
+            Optional<SettingsReport> ofFile,
+            SettingsReport.Collector findings) {
         Set<AppId> taken = new HashSet<>();
         settings.apps().forEach(app -> taken.add(app.id()));
         settings.machines().forEach(app -> taken.add(app.id()));

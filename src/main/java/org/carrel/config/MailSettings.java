@@ -54,8 +54,7 @@ public record MailSettings(
     }
 
     private static Optional<Path> file(SectionReader section, String key, Path base) {
-        Optional<Path> file =
-                section.value(key, text -> base.resolve(text).toAbsolutePath().normalize());
+        Optional<Path> file = section.file(key, base);
         if (file.isPresent() && Files.notExists(file.get()))
             section.error(key, "refers to a file that does not exist: " + file.get());
         return file;

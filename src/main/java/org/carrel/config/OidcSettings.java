@@ -41,9 +41,7 @@ public record OidcSettings(
         return new OidcSettings(
                 section.value("issuer", OidcSettings::issuer).orElse(URI.create("https://missing.invalid")),
                 section.string("client-id").orElse("missing"),
-                section.value(
-                        "client-secret-file",
-                        text -> base.resolve(text).toAbsolutePath().normalize()),
+                section.file("client-secret-file", base),
                 section.list("scopes", String::strip).orElse(List.of("openid", "profile", "email")),
                 section.string("username").orElse("preferred_username"),
                 section.value("groups-from", text -> List.of(text.split("\\."))).orElse(List.of("groups")),

@@ -170,7 +170,7 @@ final class PoolReader {
         String agent = section.flag("spot") ? USER_DATA.replace("--port {agent}", "--port {agent} --spot") : USER_DATA;
         String usual = hasAgent ? agent : "";
         String text = section.value("user-data", file -> {
-                    Path path = base.resolve(file);
+                    Path path = section.fileAt(base, file);
                     if (Files.notExists(path))
                         throw new IllegalArgumentException("refers to a file that does not exist: " + file);
                     try {

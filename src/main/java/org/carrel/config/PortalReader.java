@@ -22,7 +22,7 @@ final class PortalReader {
     static Branding read(SectionReader top, Path base) {
         SectionReader section = top.sectionOrEmpty("portal");
         Branding usual = Branding.USUAL;
-        Optional<Path> logo = section.value("logo", text -> logo(text, base));
+        Optional<Path> logo = section.value("logo", text -> section.fileAt(base, logo(text)));
         if (logo.isPresent() && Logos.at(logo.get()).isEmpty())
             section.warning(
                     "logo",
@@ -39,10 +39,10 @@ final class PortalReader {
         return branding;
     }
 
-    private static Path logo(String text, Path base) {
+    private static String logo(String text) {
         if (!Logos.isPicture(text))
             throw new InvalidValueException("must be a file that ends in .svg, .png, .jpg or .webp", text);
-        return base.resolve(text).toAbsolutePath().normalize();
+        return text;
     }
 
     private static AccentColor color(String text) {

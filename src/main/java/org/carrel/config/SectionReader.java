@@ -1,5 +1,7 @@
 package org.carrel.config;
 
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -73,6 +75,36 @@ final class SectionReader {
 
     Optional<String> string(String key) {
         return value(key, Function.identity());
+    }
+
+    /// A setting that names a file or directory that Carrel reads. Backups include it.
+    /// @param base the directory at which a relative path starts
+    Optional<Path> file(String key, Path base) {
+        return value(key, text -> fileAt(base, text));
+    }
+
+    Path file(String key, Path base, Path otherwise) {
+        return file(key, base).orElseGet(() -> fileAt(base, otherwise.toString()));
+    }
+
+    /// The same for a setting that needs more parsing than `file` does.
+    Path fileAt(Path base, String text) {
+        Path file = absolute(base, text);
+        findings.addFile(file);
+        return file;
+    }
+
+    /// A setting that names a path whose content backups leave out or collect separately, such as a socket.
+    Optional<Path> location(String key, Path base) {
+        return value(key, text -> absolute(base, text));
+    }
+
+    private static Path absolute(Path base, String text) {
+        try {
+            return base.resolve(text).toAbsolutePath().normalize();
+        } catch (InvalidPathException invalid) {
+            throw new IllegalArgumentException("must be a path, not \"" + SettingsTree.shown(text) + "\"", invalid);
+        }
     }
 
     boolean flag(String key) {

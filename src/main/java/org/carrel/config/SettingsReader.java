@@ -90,7 +90,7 @@ final class SettingsReader {
         sessions.done();
         warnOfSharedParent(sessions, domain, hosts);
         SectionReader signIn = top.sectionOrEmpty("sign-in");
-        Path users = path(signIn, "file", base, base.resolve("users"));
+        Path users = signIn.file("file", base, Path.of("users"));
         List<ProviderSettings> providers = ProviderSettings.read(signIn, base);
         signIn.done();
         boolean insecure = top.flag("insecure");
@@ -118,8 +118,8 @@ final class SettingsReader {
                 insecure,
                 tls,
                 proxies,
-                path(top, "apps-directory", base, base.resolve("apps")),
-                path(top, "state-directory", base, defaultPaths.state()),
+                top.file("apps-directory", base, Path.of("apps")),
+                top.location("state-directory", base).orElse(defaultPaths.state()),
                 runDirectory(top, base),
                 sharedHomes(homes, base),
                 accounts,
@@ -146,15 +146,15 @@ final class SettingsReader {
         for (String needed : List.of("certificate", "key"))
             if (!tls.get().has(needed))
                 top.error("tls", "requires a certificate and a key, both PEM files; tls." + needed + " is missing");
-        Path none = base.resolve("missing");
-        Settings.Tls files =
-                new Settings.Tls(path(tls.get(), "certificate", base, none), path(tls.get(), "key", base, none));
+        Path none = Path.of("missing");
+        Settings.Tls files = new Settings.Tls(
+                tls.get().file("certificate", base, none), tls.get().file("key", base, none));
         tls.get().done();
         return Optional.of(files);
     }
 
     private Path runDirectory(SectionReader top, Path base) {
-        Path run = path(top, "run-directory", base, defaultPaths.run());
+        Path run = top.location("run-directory", base).orElse(defaultPaths.run());
         if (run.toString().length() > RUN_PATH_MOST)
             top.error(
                     "run-directory",
@@ -182,8 +182,7 @@ final class SettingsReader {
     }
 
     private static Optional<Path> sharedHomes(SectionReader homes, Path base) {
-        Optional<Path> shared = homes.value(
-                "shared", text -> base.resolve(text).toAbsolutePath().normalize());
+        Optional<Path> shared = homes.location("shared", base);
         if (shared.isPresent() && isMissing(shared.get()))
             homes.error(
                     "shared",
@@ -255,14 +254,12 @@ final class SettingsReader {
         Optional<String> name = section.value("name", SettingsReader::clusterName);
         ClusterSettings cluster = new ClusterSettings(
                 name.orElse(usual.name()),
-                path(section, "key", base, usual.key()),
+                section.location("key", base).orElse(usual.key()),
                 section.value("address", SettingsReader::address),
                 section.number("door", 1, 65535, usual.door()),
                 section.number("port", 1, 65535, usual.port()),
                 section.list("peers", Candidate::of).orElse(usual.peers()),
-                section.value(
-                        "peers-file",
-                        text -> base.resolve(text).toAbsolutePath().normalize()),
+                section.file("peers-file", base),
                 section.value("mdns", SettingsReader::mdns).orElse(usual.mdns()),
                 section.value("strategy", SettingsReader::strategy).orElse(usual.strategy()),
                 web(section.sectionOrEmpty("web")),
@@ -443,10 +440,5 @@ final class SettingsReader {
             case "json" -> LogFormat.JSON;
             default -> throw new InvalidValueException("must be `plain` or `json`", text, List.of("plain", "json"));
         };
-    }
-
-    private static Path path(SectionReader section, String key, Path base, Path otherwise) {
-        return section.value(key, text -> base.resolve(text).toAbsolutePath().normalize())
-                .orElse(otherwise);
     }
 }

@@ -1,9 +1,12 @@
 package org.carrel.config;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// Everything that is wrong or doubtful with a configuration, in the order of the file.
 /// @param excerpts line text by source and line, for the pretty form; may lack any of them
@@ -89,6 +92,7 @@ public record SettingsReport(List<Finding> findings, Map<String, List<String>> e
 
         private final List<Finding> findings = new ArrayList<>();
         private final Map<String, List<String>> excerpts = new java.util.HashMap<>();
+        private final Set<Path> files = new HashSet<>();
 
         void error(SourcePosition where, String what) {
             add(new Finding(Severity.ERROR, where, what));
@@ -96,6 +100,15 @@ public record SettingsReport(List<Finding> findings, Map<String, List<String>> e
 
         void warning(SourcePosition where, String what) {
             add(new Finding(Severity.WARNING, where, what));
+        }
+
+        /// Records a file or directory that the settings depend on, so that backups include it.
+        void addFile(Path file) {
+            files.add(file);
+        }
+
+        Set<Path> files() {
+            return Set.copyOf(files);
         }
 
         void excerpt(String source, List<String> lines) {

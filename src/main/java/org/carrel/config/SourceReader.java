@@ -12,7 +12,7 @@ final class SourceReader {
     /// @param base what a relative path begins at
     static Optional<Source> read(SectionReader section, Path base) {
         List<String> prepare = section.words("prepare");
-        Optional<String> address = section.value("source", text -> address(text, base));
+        Optional<String> address = section.value("source", text -> address(section, text, base));
         Optional<String> revision = section.string("revision");
         if (!section.has("source")) {
             for (String key : List.of("revision", "prepare"))
@@ -34,9 +34,9 @@ final class SourceReader {
         return Optional.of(new Source(address.get(), revision.get(), prepare));
     }
 
-    private static String address(String text, Path base) {
+    private static String address(SectionReader section, String text, Path base) {
         String address =
-                text.contains("://") ? text : base.resolve(text).normalize().toString();
+                text.contains("://") ? text : section.fileAt(base, text).toString();
         if (!Source.isAddress(address))
             throw new InvalidValueException(
                     "must be a path, or the URL of a Git repository or archive"

@@ -117,21 +117,14 @@ public final class Launchers implements AutoCloseable {
     }
 
     private static void giveAway(Settings settings, Account account) throws IOException {
-        for (Path own : List.of(
-                agentDirectory(settings),
-                authDirectory(settings),
-                auditDirectory(settings),
-                ledgerDirectory(settings),
-                sessionLogDirectory(settings),
-                nodeDirectory(settings),
-                portalDirectory(settings),
-                publishingDirectory(settings),
-                homeDirectory(settings),
-                membershipDirectory(settings))) giveTo(account, own);
-        // it may hold a million files, and none but Carrel's own user ever writes there
-        Path published = publishedDirectory(settings);
-        if (Files.notExists(published)
-                || !Files.getAttribute(published, "unix:uid").equals(account.uid())) giveTo(account, published);
+        for (StateDirectory directory : StateDirectory.values()) {
+            Path path = directory.in(settings);
+            // Published apps may have a million files, and only Carrel's own user ever writes them.
+            boolean isDone = directory == StateDirectory.PUBLISHED
+                    && Files.exists(path)
+                    && Files.getAttribute(path, "unix:uid").equals(account.uid());
+            if (!isDone) giveTo(account, path);
+        }
         // one that is there may be somebody else's
         if (settings.backup().isPresent()
                 && Files.notExists(settings.backup().get().to()))
@@ -199,9 +192,8 @@ public final class Launchers implements AutoCloseable {
         return stateDirectory.resolve("uids");
     }
 
-    /// The agent's own files; not the sessions': those lie beside it and belong to their users.
     static Path agentDirectory(Settings settings) {
-        return settings.stateDirectory().resolve("agent");
+        return StateDirectory.AGENT.in(settings);
     }
 
     /// Where the command line on this machine asks without a token.
@@ -210,31 +202,27 @@ public final class Launchers implements AutoCloseable {
     }
 
     public static Path authDirectory(Settings settings) {
-        return settings.stateDirectory().resolve("auth");
+        return StateDirectory.AUTH.in(settings);
     }
 
-    /// This node's identity and certificate; secret.
     public static Path nodeDirectory(Settings settings) {
-        return settings.stateDirectory().resolve("node");
+        return StateDirectory.NODE.in(settings);
     }
 
-    /// which user's files are on which node
     static Path homeDirectory(Settings settings) {
-        return settings.stateDirectory().resolve("home");
+        return StateDirectory.HOME.in(settings);
     }
 
     static Path auditDirectory(Settings settings) {
-        return settings.stateDirectory().resolve("audit");
+        return StateDirectory.AUDIT.in(settings);
     }
 
-    /// who used what
     static Path ledgerDirectory(Settings settings) {
-        return settings.stateDirectory().resolve("ledger");
+        return StateDirectory.LEDGER.in(settings);
     }
 
-    /// what ended sessions printed
     static Path sessionLogDirectory(Settings settings) {
-        return settings.stateDirectory().resolve("session-logs");
+        return StateDirectory.SESSION_LOGS.in(settings);
     }
 
     /// which sessions have ended, beside what they printed
@@ -242,24 +230,20 @@ public final class Launchers implements AutoCloseable {
         return sessionLogDirectory(settings).resolve("history.jsonl");
     }
 
-    /// what people have planned and announced on the portal
     static Path portalDirectory(Settings settings) {
-        return settings.stateDirectory().resolve("portal");
+        return StateDirectory.PORTAL.in(settings);
     }
 
-    /// published apps with their secrets, and the archives of their versions
     static Path publishingDirectory(Settings settings) {
-        return settings.stateDirectory().resolve("publishing");
+        return StateDirectory.PUBLISHING.in(settings);
     }
 
-    /// those archives as sessions read them; made anew where it is missing
     static Path publishedDirectory(Settings settings) {
-        return settings.stateDirectory().resolve("published");
+        return StateDirectory.PUBLISHED.in(settings);
     }
 
-    /// what membership must know again after a restart
     static Path membershipDirectory(Settings settings) {
-        return settings.stateDirectory().resolve("cluster");
+        return StateDirectory.MEMBERSHIP.in(settings);
     }
 
     /// As whom a program started now by this user would read what it needs while it runs.

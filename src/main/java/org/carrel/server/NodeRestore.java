@@ -8,6 +8,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +51,7 @@ public final class NodeRestore implements AutoCloseable {
     private final OfNode node;
     private final Set<NodeName> others;
     private final Map<String, Whole> completeParts;
+    private final boolean keepSettings;
     private final KindRegistry plugIns;
     private final String suffix = ".before-restore-" + TIME.format(Instant.now());
     private final HomeRestore.Survey survey = new HomeRestore.Survey();
@@ -77,7 +79,9 @@ public final class NodeRestore implements AutoCloseable {
 
     /// @param node   the node in the archive that this machine becomes
     /// @param others the nodes whose homes and ledgers this machine also takes
-    public NodeRestore(Checked archive, OfNode node, Set<NodeName> others, KindRegistry plugIns) {
+    /// @param keepSettings whether the settings file on this machine stays as it is
+    public NodeRestore(Checked archive, OfNode node, Set<NodeName> others, boolean keepSettings, KindRegistry plugIns) {
+        this.keepSettings = keepSettings;
         this.node = node;
         this.others = others.stream()
                 .filter(other -> !other.value().equals(node.name()))
@@ -89,7 +93,7 @@ public final class NodeRestore implements AutoCloseable {
     /// @throws IOException when a Carrel runs here with that state
     public static void mustBeIdle(OfNode node) throws IOException {
         Path state = Path.of(node.state());
-        if (StartupChecks.isInUse(state.resolve("agent")))
+        if (StartupChecks.isInUse(StateDirectory.AGENT.in(state)))
             throw new IOException("Carrel is running with the state directory " + state
                     + ". Stop it first (sessions keep running): systemctl stop carrel");
     }
@@ -149,13 +153,16 @@ public final class NodeRestore implements AutoCloseable {
 
     private void files(InputStream from) throws IOException {
         Path state = Path.of(node.state());
-        Path agent = state.resolve("agent");
-        Path book = state.resolve("home").resolve("book");
-        hasSessions = hasEntries(agent.resolve("journal"));
-        replaced = new FilesRestore(
-                        path -> hasSessions && (path.startsWith(agent) || path.equals(book) && Files.exists(book)),
-                        suffix,
-                        Privileges.isRoot())
+        hasSessions = hasEntries(StateDirectory.AGENT.in(state).resolve("journal"));
+        List<Path> kept = new ArrayList<>();
+        if (hasSessions)
+            kept.addAll(List.of(
+                    StateDirectory.AGENT.in(state),
+                    StateDirectory.SESSION_LOGS.in(state),
+                    StateDirectory.HOME.in(state).resolve("book")));
+        if (keepSettings) kept.add(Path.of(node.settings()));
+        kept.removeIf(Files::notExists);
+        replaced = new FilesRestore(path -> kept.stream().anyMatch(path::startsWith), suffix, Privileges.isRoot())
                 .put(from);
         settings = load();
         Path ledger = Launchers.ledgerDirectory(settings);
@@ -182,7 +189,7 @@ public final class NodeRestore implements AutoCloseable {
             case Loaded.Usable(var usable, var _) -> usable;
             case Loaded.Unusable(var report) ->
                 throw new IOException("the settings were restored, but they are not valid on this machine; fix " + file
-                        + " and run the restore again:\n" + report.pretty());
+                        + " and run the restore again with --keep-settings:\n" + report.pretty());
         };
     }
 

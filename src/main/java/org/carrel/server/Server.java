@@ -310,7 +310,7 @@ public final class Server implements AutoCloseable {
             if (cluster.trust().isPresent() && cluster.roles().contains(Role.AGENT))
                 homes.replicate(cluster.trust().get().node(), settings, launcher, cluster.nodes, cluster.views, time);
             homes.replicas().ifPresent(here::serves);
-            backups = open(new BackupSide(settings, configuration.path(), launcher.homes(), ledger));
+            backups = open(new BackupSide(settings, configuration.path(), catalogue, launcher.homes(), ledger));
             here.serves(backups.own());
             placements = open(placements());
             starts = new CountingStarts(placements, metrics);

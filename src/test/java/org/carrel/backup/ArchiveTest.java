@@ -9,11 +9,15 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import org.carrel.domain.backup.Completeness;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.UserId;
@@ -33,7 +37,12 @@ class ArchiveTest {
     private final Map<String, byte[]> parts = new TreeMap<>(
             Map.of("files.tar", bytes(3), "homes/ada.tar", bytes(2 * BackupDesk.PIECE), "homes/ben.tar", new byte[0]));
     private HomeLocations book = HomeLocations.EMPTY;
-    private Optional<String> breaksAt = Optional.empty();
+    private final Set<String> broken = new HashSet<>();
+    private List<String> unreadable = List.of("/etc/secret cannot be read");
+    private final List<String> opened = new ArrayList<>();
+    private Runnable whenOpened = () -> {};
+    private boolean isDown;
+    private Completeness completeness = Completeness.UNKNOWN;
 
     private static byte[] bytes(int length) {
         byte[] bytes = new byte[length];
@@ -44,16 +53,19 @@ class ArchiveTest {
     private byte[] backup(List<String> missing) throws Exception {
         NodeBackup node = new NodeBackup(new NodeBackup.Source() {
             @Override
-            public BackupDesk.Content content() {
+            public BackupDesk.Content content() throws IOException {
+                if (isDown) throw new IOException("no response");
                 return new BackupDesk.Content("1", "/etc/c.yaml", "/var/c", false, List.copyOf(parts.keySet()));
             }
 
             @Override
             public Part part(String name) {
+                opened.add(name);
+                whenOpened.run();
                 return to -> {
                     to.write(parts.get(name));
-                    if (breaksAt.equals(Optional.of(name))) throw new IOException("the disk broke");
-                    return name.equals("files.tar") ? List.of("/etc/secret cannot be read") : List.of();
+                    if (isDown || broken.contains(name)) throw new IOException("the disk broke");
+                    return name.equals("files.tar") ? unreadable : List.of();
                 };
             }
         });
@@ -68,8 +80,10 @@ class ArchiveTest {
         };
         ByteArrayOutputStream archive = new ByteArrayOutputStream();
         try (node) {
-            missing.addAll(
-                    new ClusterBackup(views, name -> here, () -> book, Optional.of(KEY), () -> NOW).write(archive));
+            BackupOutcome outcome =
+                    new ClusterBackup(views, name -> here, () -> book, Optional.of(KEY), () -> NOW).write(archive);
+            missing.addAll(outcome.missing());
+            completeness = outcome.completeness();
         }
         return archive.toByteArray();
     }
@@ -106,13 +120,69 @@ class ArchiveTest {
 
     @Test
     void a_part_that_breaks_off_is_named_and_not_taken_for_whole() throws Exception {
-        breaksAt = Optional.of("homes/ada.tar");
+        broken.add("homes/ada.tar");
         List<String> missing = new ArrayList<>();
         Archive.Checked checked = Archive.check(new ByteArrayInputStream(backup(missing)));
         assertThat(missing).contains(NODE + "/homes/ada.tar was not backed up: the disk broke");
         assertThat(checked.end().parts())
                 .extracting(Archive.Whole::name)
                 .containsExactly("key.tar", NODE + "/files.tar", NODE + "/homes/ben.tar");
+    }
+
+    @Test
+    void the_outcome_tells_missing_files_from_missing_parts() throws Exception {
+        backup(new ArrayList<>());
+        assertThat(completeness).isEqualTo(Completeness.FILES_MISSING);
+        unreadable = List.of();
+        backup(new ArrayList<>());
+        assertThat(completeness).isEqualTo(Completeness.COMPLETE);
+        broken.add("homes/ben.tar");
+        backup(new ArrayList<>());
+        assertThat(completeness).isEqualTo(Completeness.PARTS_MISSING);
+    }
+
+    @Test
+    void any_number_of_failed_homes_does_not_cost_the_others() throws Exception {
+        for (int i = 0; i < 6; i++) {
+            parts.put("homes/a" + i + ".tar", bytes(1));
+            broken.add("homes/a" + i + ".tar");
+        }
+        Archive.Checked checked = Archive.check(new ByteArrayInputStream(backup(new ArrayList<>())));
+        assertThat(checked.end().parts())
+                .extracting(Archive.Whole::name)
+                .contains(NODE + "/homes/ada.tar", NODE + "/homes/ben.tar");
+    }
+
+    @Test
+    void a_node_that_stops_responding_is_given_up_and_each_of_its_parts_is_named() throws Exception {
+        for (int i = 0; i < 6; i++) parts.put("homes/a" + i + ".tar", bytes(1));
+        whenOpened = () -> isDown = true;
+        List<String> missing = new ArrayList<>();
+        backup(missing);
+        assertThat(opened).hasSize(3);
+        assertThat(missing)
+                .hasSameSizeAs(parts.keySet())
+                .contains(NODE + "/homes/ben.tar was not backed up: the node stopped responding");
+    }
+
+    @Test
+    void a_home_that_moves_during_the_backup_is_named() throws Exception {
+        UserId eve = new UserId("eve");
+        book = book.with(eve, new HomeLocations.Entry(NODE, 1));
+        whenOpened = () -> book = book.with(eve, new HomeLocations.Entry(new NodeName("n9"), 2));
+        List<String> missing = new ArrayList<>();
+        backup(missing);
+        assertThat(missing.getFirst()).contains("eve", "moved to another node during the backup");
+    }
+
+    @Test
+    void a_long_list_of_missing_files_does_not_make_the_archive_unreadable() throws Exception {
+        unreadable = Collections.nCopies(40_000, "x".repeat(500));
+        assertThat(Archive.check(new ByteArrayInputStream(backup(new ArrayList<>())))
+                        .end()
+                        .missing())
+                .hasSize(ClusterBackup.MAX_MISSING + 1)
+                .endsWith("39000 more items were not backed up");
     }
 
     @Test

@@ -17,6 +17,7 @@ import org.carrel.age.AgeInput;
 import org.carrel.age.AgeKey;
 import org.carrel.age.Lock;
 import org.carrel.age.Unlock;
+import org.carrel.domain.backup.Completeness;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,14 +40,18 @@ class BackupCalendarTest {
                 out -> {
                     out.write(now.toString().getBytes(StandardCharsets.UTF_8));
                     if (broken.isPresent()) throw new IOException(broken.get());
-                    return missing;
+                    return new BackupOutcome(
+                            missing.isEmpty() ? Completeness.COMPLETE : Completeness.PARTS_MISSING, missing);
                 },
                 () -> now);
     }
 
     private List<String> names() throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
-            return files.map(file -> file.getFileName().toString()).sorted().toList();
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> !name.startsWith("."))
+                    .sorted()
+                    .toList();
         }
     }
 
@@ -61,6 +66,7 @@ class BackupCalendarTest {
         }
         assertThat(names())
                 .containsExactly("carrel-20261222T020000Z.age", "carrel-20261223T020000Z.age", "somebody-else's");
+        assertThat(directory.resolve(".carrel-20261221T020000Z.age.json")).doesNotExist();
         try (AgeInput newest = new AgeInput(
                 Files.newInputStream(directory.resolve("carrel-20261223T020000Z.age")), new Unlock.SecretKey(key))) {
             assertThat(newest.readAllBytes()).asString().isEqualTo("2026-12-23T02:00:00Z");
@@ -74,6 +80,35 @@ class BackupCalendarTest {
         now = now.plus(Duration.ofDays(5));
         calendar(directory).look();
         assertThat(names()).hasSize(2);
+    }
+
+    @Test
+    void the_last_complete_backup_and_the_alert_survive_incomplete_backups_and_restarts() throws Exception {
+        calendar(directory).look();
+        missing = List.of("node n2 was not backed up");
+        for (int day = 0; day < 5; day++) {
+            now = now.plus(Duration.ofDays(1));
+            calendar(directory).look();
+        }
+        assertThat(names()).hasSize(3).startsWith("carrel-20261220T120000Z.age");
+        BackupCalendar restarted = calendar(directory);
+        restarted.look();
+        assertThat(restarted.present().getFirst().what()).contains("node n2 was not backed up");
+
+        missing = List.of();
+        now = now.plus(Duration.ofDays(1));
+        restarted.look();
+        assertThat(names()).containsExactly("carrel-20261225T120000Z.age", "carrel-20261226T120000Z.age");
+    }
+
+    @Test
+    void a_backup_without_a_usable_record_stays_until_there_is_a_complete_one() throws Exception {
+        for (int day = 10; day < 14; day++)
+            Files.writeString(directory.resolve("carrel-202612" + day + "T020000Z.age"), "");
+        Files.writeString(directory.resolve(".carrel-20261210T020000Z.age.json"), "{}");
+        missing = List.of("node n2 was not backed up");
+        assertThat(calendar(directory).look()).isTrue();
+        assertThat(names()).hasSize(5);
     }
 
     @Test

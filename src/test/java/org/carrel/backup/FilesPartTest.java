@@ -71,6 +71,20 @@ class FilesPartTest {
         assertThat(apps.resolve("run")).hasContent("newer");
     }
 
+    /// Root can read a file with mode 000, so the test uses a link to itself.
+    @Test
+    void a_path_that_cannot_be_read_is_named_and_costs_only_itself() throws IOException {
+        Path loop = Files.createSymbolicLink(directory.resolve("loop"), Path.of("loop"));
+        ByteArrayOutputStream tar = new ByteArrayOutputStream();
+        assertThat(new FilesPart(List.of(loop, apps), _ -> false).write(tar))
+                .singleElement()
+                .asString()
+                .startsWith("could not read " + loop);
+        Files.delete(apps.resolve("run"));
+        new FilesRestore(_ -> false, ".old", false).put(new ByteArrayInputStream(tar.toByteArray()));
+        assertThat(apps.resolve("run")).hasContent("#!/bin/sh\n");
+    }
+
     /// An administrator opens it without Carrel.
     @Test
     void tar_reads_it() throws Exception {

@@ -1,0 +1,72 @@
+package org.carrel.cli;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.carrel.age.AgeInput;
+import org.carrel.age.AgeKey;
+import org.carrel.age.Unlock;
+import org.carrel.api.TextFile;
+import org.carrel.backup.Archive;
+import org.carrel.backup.Archive.Checked;
+import org.carrel.backup.Archive.OfNode;
+import org.carrel.backup.PartNames;
+
+/// An encrypted backup with the secret that opens it, for `carrel backup --verify` and `carrel restore`.
+public record BackupFile(Path file, Unlock unlock) {
+    private static final int MAX_KEY_BYTES = 64 << 10;
+
+    /// Asks for the passphrase if the backup needs one and no file is given.
+    public static BackupFile of(
+            Path file, Optional<Path> key, Optional<Path> passphrase, CommandEnvironment environment)
+            throws IOException {
+        if (key.isPresent())
+            return new BackupFile(file, new Unlock.SecretKey(AgeKey.parse(TextFile.read(key.get(), MAX_KEY_BYTES))));
+        AgeInput.Kind kind;
+        try (InputStream head = new BufferedInputStream(Files.newInputStream(file))) {
+            kind = AgeInput.kind(head);
+        }
+        return switch (kind) {
+            case PASSPHRASE -> new BackupFile(file, new Unlock.Passphrase(Passphrase.read(passphrase, environment)));
+            case SECRET_KEY ->
+                throw new IllegalArgumentException(
+                        file + " is encrypted with a public key; specify the matching private key with --key FILE");
+        };
+    }
+
+    /// The decrypted archive, from its start.
+    public InputStream open() throws IOException {
+        return new AgeInput(new BufferedInputStream(Files.newInputStream(file), 256 << 10), unlock);
+    }
+
+    /// Decrypts the whole file and verifies all checksums.
+    public Checked verify() throws IOException, InterruptedException {
+        try (InputStream all = open()) {
+            return Archive.check(all);
+        } catch (IOException damaged) {
+            throw new IOException(
+                    file + " is not a usable backup, and nothing was changed: " + damaged.getMessage(), damaged);
+        }
+    }
+
+    /// Prints the date of a verified backup and a line for each node.
+    public static void describe(Checked archive, PrintStream out) {
+        out.println("Backup created " + archive.manifest().made()
+                + (archive.end().missing().isEmpty()
+                        ? ". The file is complete and undamaged."
+                        : ". The file is undamaged, but the backup is incomplete."));
+        for (OfNode node : archive.manifest().nodes()) {
+            String prefix = node.name() + "/";
+            long homes = archive.end().parts().stream()
+                    .map(Archive.Whole::name)
+                    .filter(part -> part.startsWith(prefix) && PartNames.isHome(part.substring(prefix.length())))
+                    .count();
+            out.println(Formatting.clean(node.name() + "  Carrel " + node.version() + ", files of " + homes
+                    + " users and services, settings " + node.settings()));
+        }
+    }
+}

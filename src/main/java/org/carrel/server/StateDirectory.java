@@ -1,0 +1,43 @@
+package org.carrel.server;
+
+import java.nio.file.Path;
+import org.carrel.config.Settings;
+
+/// The directories in which Carrel's own user stores state. The state directory itself belongs to root, so each of
+/// these is created and handed over before root is given up (`Launchers`). A new constant needs nothing else to be
+/// handed over and to be included in backups (`BackupScope`).
+enum StateDirectory {
+    /// The agent's journal and sockets. Sessions' files are elsewhere and belong to their users.
+    AGENT("agent"),
+    AUDIT("audit"),
+    AUTH("auth"),
+    /// The locations of users' homes, and the list of replicas.
+    HOME("home"),
+    LEDGER("ledger"),
+    /// The cluster members that this node knew when it last ran.
+    MEMBERSHIP("cluster"),
+    /// This node's identity and certificate, and the list of revoked nodes.
+    NODE("node"),
+    /// Courses and notices.
+    PORTAL("portal"),
+    /// The unpacked versions of published apps. Missing ones are unpacked again.
+    PUBLISHED("published"),
+    /// Published apps with their secrets, and the archives of their versions.
+    PUBLISHING("publishing"),
+    /// The output and history of sessions that have ended.
+    SESSION_LOGS("session-logs");
+
+    private final String directoryName;
+
+    StateDirectory(String directoryName) {
+        this.directoryName = directoryName;
+    }
+
+    Path in(Settings settings) {
+        return in(settings.stateDirectory());
+    }
+
+    Path in(Path stateDirectory) {
+        return stateDirectory.resolve(directoryName);
+    }
+}
