@@ -3,6 +3,7 @@ package org.carrel.api;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
@@ -28,6 +29,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 
 /// JSON as this program speaks it: instants as ISO 8601 texts in UTC, numbers as numbers, absent fields left out.
@@ -95,6 +97,17 @@ public final class Json {
         return value;
     }
 
+    /// Converts part of an answer that was read as a tree.
+    public static <T> T readAnswer(JsonNode tree, Class<T> type) throws IOException {
+        T value = LENIENT.treeToValue(tree, type);
+        if (value == null) throw new IOException("expected " + type.getSimpleName() + ", got null");
+        return value;
+    }
+
+    public static JsonNode tree(Object value) {
+        return LENIENT.valueToTree(value);
+    }
+
     /// Reads `{items: [...]}`.
     public static <T> List<T> readItems(byte[] body, Class<T> type) throws IOException {
         Type items = LENIENT.getTypeFactory().constructParametricType(Items.class, type);
@@ -147,6 +160,15 @@ public final class Json {
         }
     }
 
+    /// An account ID is a plain string.
+    private abstract static class AccountIdAsText {
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+        AccountIdAsText(String value) {}
+
+        @JsonValue
+        abstract String value();
+    }
+
     private static JsonMapper.Builder mapper(int maxString) {
         JsonFactory factory = JsonFactory.builder()
                 .streamReadConstraints(StreamReadConstraints.builder()
@@ -162,6 +184,7 @@ public final class Json {
                 .addModule(new JavaTimeModule())
                 .addModule(new Jdk8Module())
                 .addMixIn(Owner.class, NameOnly.class)
+                .addMixIn(AccountId.class, AccountIdAsText.class)
                 .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
                 .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
                 .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS);

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.carrel.domain.user.Owner;
 import org.carrel.file.AtomicFile;
+import org.carrel.file.StateFile;
 import org.carrel.file.WriteFault;
 import org.carrel.port.SharedProofs.Fact;
 import org.jspecify.annotations.Nullable;

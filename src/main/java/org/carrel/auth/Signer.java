@@ -16,6 +16,7 @@ import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.carrel.file.AtomicFile;
+import org.carrel.file.StateFile;
 
 /// Signs short texts with the node's key, so that they may travel through a browser.
 ///

@@ -27,6 +27,7 @@ import org.carrel.domain.user.ClientKey;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.file.AtomicFile;
+import org.carrel.file.StateFile;
 import org.carrel.port.SharedProofs.Fact;
 import org.jspecify.annotations.Nullable;
 

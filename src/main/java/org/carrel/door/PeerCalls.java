@@ -191,8 +191,8 @@ public final class PeerCalls implements AutoCloseable {
             int status = response.status().code();
             if (status == 200) answer.complete(body);
             else
-                answer.completeExceptionally(new ErrorResponse("the node responded with status " + status + ": "
-                        + new String(body, 0, Math.min(body.length, 200), StandardCharsets.UTF_8)));
+                answer.completeExceptionally(new ErrorResponse(
+                        status, new String(body, 0, Math.min(body.length, 200), StandardCharsets.UTF_8)));
         }
 
         @Override

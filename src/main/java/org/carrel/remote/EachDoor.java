@@ -71,7 +71,7 @@ final class EachDoor implements AutoCloseable {
         this.looking = lookout.scheduleAtFixedRate(this::look, 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void look() {
+    void look() {
         try {
             Set<SocketAddress> doors = new HashSet<>(peers.doors());
             for (SocketAddress door : doors) followed.computeIfAbsent(door, this::begin);
@@ -112,7 +112,10 @@ final class EachDoor implements AutoCloseable {
             try {
                 boolean another = talk.next();
                 asked.add(door);
-                if (!another) return;
+                if (!another) {
+                    answering.remove(door);
+                    return;
+                }
                 answering.add(door);
                 reachability.responded(door, name);
                 failing = false;

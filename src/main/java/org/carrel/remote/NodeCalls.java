@@ -82,6 +82,11 @@ final class NodeCalls {
     static final NodeCall<PoolWords.Ask, JsonNode> POOLS =
             row("/v1/pools", GATEWAYS, GATEWAYS, PoolWords.Ask.class, JsonNode.class, NodeServer::pools);
 
+    // shared state
+    /// each record type decides which of its records an agent may send and receive
+    static final NodeCall<StoreReplication.Request, StoreReplication.Response> STORE = row(
+            "/v1/store", ANY, ANY, StoreReplication.Request.class, StoreReplication.Response.class, NodeServer::store);
+
     // proofs
 
     static final NodeCall<Words.Promise, Words.MaybeText> PROMISE =
@@ -244,6 +249,12 @@ final class NodeCalls {
         NodeCall<Q, A> call = new NodeCall<>(path, asks, answers, question, answer, handler);
         BY_PATH.put(path, call);
         return call;
+    }
+
+    /// A call that only earlier versions make. The package `legacy` answers it.
+    private static <Q, A> NodeCall<Q, A> legacy(
+            String path, Set<Role> asks, Set<Role> answers, Class<Q> question, Class<A> answer) {
+        return row(path, asks, answers, question, answer, (here, peer, asked) -> here.legacy(path, peer, asked));
     }
 
     /// @return empty when there is no such call

@@ -23,6 +23,8 @@ import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.door.Calls;
+import org.carrel.legacy.LegacyBridge;
+import org.carrel.legacy.LegacyCall;
 import org.carrel.port.AccessRequest;
 import org.carrel.port.AccessRequest.Traffic;
 import org.carrel.port.Admission;
@@ -44,6 +46,9 @@ import org.carrel.port.Views;
 import org.carrel.remote.Words.Admitted;
 import org.carrel.remote.Words.MaybeText;
 import org.carrel.remote.Words.Nothing;
+import org.carrel.store.Batch;
+import org.carrel.store.Change;
+import org.carrel.store.ReplicatedStore;
 import org.carrel.trust.Issuer;
 import org.carrel.trust.Peer;
 import org.carrel.trust.Role;
@@ -75,6 +80,8 @@ public final class NodeServer implements Calls, AutoCloseable {
             Node node,
             Views views,
             Admission admission,
+            ReplicatedStore store,
+            LegacyBridge legacy,
             SharedProofs proofs,
             SharedUsers users,
             HandOverCodes codes,
@@ -309,6 +316,29 @@ public final class NodeServer implements Calls, AutoCloseable {
 
     private static Duration patience(long askedMillis, Duration most) {
         return Duration.ofMillis(Math.clamp(askedMillis, 0, most.toMillis()));
+    }
+
+    StoreReplication.Response store(Peer peer, StoreReplication.Request asked) throws InterruptedException {
+        Batch<Change> batch = parts.store()
+                .changesFor(
+                        peer.node(),
+                        peer.roles().contains(Role.GATEWAY),
+                        asked.after(),
+                        patience(asked.waitMillis(), StoreReplication.MAX_WAIT));
+        return new StoreReplication.Response(id(), batch.next(), batch.changes());
+    }
+
+    @SuppressWarnings("unchecked") // the row and the call have the same path, and so the same types
+    <Q, A> A legacy(String path, Peer peer, Q asked) throws IOException, InterruptedException {
+        LegacyCall<Q, A> call = (LegacyCall<Q, A>) parts.legacy()
+                .call(path)
+                .orElseThrow(() -> new IllegalArgumentException("this node does not answer " + path));
+        return call.answer(
+                new LegacyCall.Caller(
+                        peer.node(),
+                        peer.roles().contains(Role.GATEWAY),
+                        parts.trust().node()),
+                asked);
     }
 
     /// Sign-outs and tokens. Nobody tells this node anything unasked: it asks others itself (`SharedNews`).

@@ -39,6 +39,7 @@ import org.carrel.door.WebDoor;
 import org.carrel.gateway.restart.Listening;
 import org.carrel.gateway.restart.Sockets;
 import org.carrel.ledger.Books;
+import org.carrel.legacy.LegacyBridge;
 import org.carrel.port.Admission;
 import org.carrel.port.Audit;
 import org.carrel.port.DoorUrl;
@@ -60,6 +61,7 @@ import org.carrel.remote.ClusterCodes;
 import org.carrel.remote.ClusterSessions;
 import org.carrel.remote.CourseNews;
 import org.carrel.remote.DoorProbes;
+import org.carrel.remote.LegacyReplication;
 import org.carrel.remote.Neighbours;
 import org.carrel.remote.NodeServer;
 import org.carrel.remote.NoticeNews;
@@ -68,6 +70,8 @@ import org.carrel.remote.RemoteNodes;
 import org.carrel.remote.RemoteRenewal;
 import org.carrel.remote.SharedNews;
 import org.carrel.remote.ShutOutNews;
+import org.carrel.remote.StoreReplication;
+import org.carrel.store.ReplicatedStore;
 import org.carrel.telemetry.Metrics;
 import org.carrel.trust.ClusterKey;
 import org.carrel.trust.NodeIdentity;
@@ -149,6 +153,8 @@ final class ClusterSide implements AutoCloseable {
             Agent agent,
             Node here,
             Auth auth,
+            ReplicatedStore store,
+            LegacyBridge legacy,
             SharedUsers users,
             SharedNotice notice,
             SharedCourses courses,
@@ -164,6 +170,8 @@ final class ClusterSide implements AutoCloseable {
                         agent,
                         here,
                         auth,
+                        store,
+                        legacy,
                         users,
                         notice,
                         courses,
@@ -200,6 +208,8 @@ final class ClusterSide implements AutoCloseable {
             Agent agent,
             Node here,
             Auth auth,
+            ReplicatedStore store,
+            LegacyBridge legacy,
             SharedUsers users,
             SharedNotice notice,
             SharedCourses courses,
@@ -224,7 +234,18 @@ final class ClusterSide implements AutoCloseable {
             Peers asGateway = () -> isGateway(trust) ? doors.doors() : List.of();
             Neighbours neighbours = open(new Neighbours(trust.node(), wide, lookout, asGateway, calls, time));
             NodeServer server = open(new NodeServer(new NodeServer.Parts(
-                    trust, me, here, agent, agent, auth.proofs(), users, auth.codes(), notice, courses)));
+                    trust,
+                    me,
+                    here,
+                    agent,
+                    agent,
+                    store,
+                    legacy,
+                    auth.proofs(),
+                    users,
+                    auth.codes(),
+                    notice,
+                    courses)));
             trust.renewBy(new RemoteRenewal(calls, doors::doors));
             Optional<JoinServer> joins = trust.issuer()
                     .map(issuer -> new JoinServer(issuer, id -> isAlive(wide, id), () -> ownDoors(settings), audit));
@@ -232,6 +253,10 @@ final class ClusterSide implements AutoCloseable {
                     listening.isPresent() ? OptionalInt.of(listening.get().descriptor()) : OptionalInt.empty();
             Door door = open(
                     Door.open(address(settings), DoorLimits.DEFAULT, trust, agent, agent, server, joins, descriptor));
+            store.joinCluster(() -> isGateway(trust));
+            StoreReplication records = open(new StoreReplication(trust.node(), lookout, doors, calls, store));
+            LegacyReplication legacyRecords =
+                    open(new LegacyReplication(lookout, records::legacyPeers, calls, trust::roles, legacy));
             SharedNews proofs = open(SharedNews.ofProofs(trust.node(), lookout, asGateway, calls, auth.proofs()));
             SharedNews told = open(SharedNews.ofUsers(trust.node(), lookout, doors, calls, users));
             open(new NoticeNews(trust.node(), lookout, asGateway, calls, notice));
@@ -244,6 +269,8 @@ final class ClusterSide implements AutoCloseable {
             peering = Optional.of(new Peering(trust, wide, new DoorProbes(calls), server, joins, webDoor));
             heard = deadline -> {
                 neighbours.awaitAsked(deadline);
+                records.awaitCaughtUp(deadline);
+                legacyRecords.awaitCaughtUp(deadline);
                 proofs.awaitAsked(deadline);
                 told.awaitAsked(deadline);
             };

@@ -70,6 +70,7 @@ import org.carrel.ledger.AllLedgers;
 import org.carrel.ledger.AuditLog;
 import org.carrel.ledger.SessionEntries;
 import org.carrel.ledger.SessionHistory;
+import org.carrel.legacy.LegacyBridge;
 import org.carrel.notice.NoticeBoard;
 import org.carrel.notify.Notifier;
 import org.carrel.page.AuthFaces;
@@ -78,6 +79,7 @@ import org.carrel.page.PortalPages;
 import org.carrel.page.PortalSettings;
 import org.carrel.placement.NodeAnswers;
 import org.carrel.placement.Placements;
+import org.carrel.port.Accounts;
 import org.carrel.port.AppCatalog;
 import org.carrel.port.BackupDesk;
 import org.carrel.port.History;
@@ -95,6 +97,7 @@ import org.carrel.rest.NodeTimeline;
 import org.carrel.rest.PortalAddress;
 import org.carrel.rest.UsageDesk;
 import org.carrel.rest.Users;
+import org.carrel.store.ReplicatedStore;
 import org.carrel.telemetry.CountingStarts;
 import org.carrel.telemetry.Metrics;
 import org.carrel.telemetry.OpsHandler;
@@ -121,6 +124,9 @@ public final class Server implements AutoCloseable {
     private final InstantSource time = SteadyClock.from(InstantSource.system());
     private final KindRegistry plugIns;
     private final AuditLog audit;
+    private final ReplicatedStore store;
+    private final LegacyBridge legacy;
+    private final Accounts accounts;
     private final UsersFile usersFile;
     private final UserRegister register;
     /// of the file first, then of the register
@@ -185,6 +191,9 @@ public final class Server implements AutoCloseable {
         Thread.ofPlatform().daemon().name("gateway-ahead").start(Gateway::prepare);
         try {
             audit = open(AuditLog.open(Launchers.auditDirectory(settings), time));
+            store = open(ReplicatedStore.open(Launchers.storeDirectory(settings), time));
+            legacy = new LegacyBridge(settings.stateDirectory());
+            accounts = Accounts.BY_NAME;
             usersFile = open(UsersFile.open(settings.usersFile()));
             register = open(UserRegister.open(Launchers.authDirectory(settings), time));
             users = usersFile.or(register);
@@ -292,7 +301,8 @@ public final class Server implements AutoCloseable {
                     .findFirst();
             forDoor.ifPresent(forGateway::remove);
             cluster = open(ClusterSide.open(
-                    trust, settings, forDoor, agent, here, auth, register, notices, courses, metrics, audit, time));
+                    trust, settings, forDoor, agent, here, auth, store, legacy, register, notices, courses, metrics,
+                    audit, time));
             placing.count(cluster.views, catalogue);
             publishing = published.serve(agent, cluster, audit);
             otherUsersFiles = new OtherUsersFiles(cluster.views, cluster.nodes, time);
@@ -458,6 +468,7 @@ public final class Server implements AutoCloseable {
                         catalogue,
                         usersFile,
                         List.of(
+                                store,
                                 register,
                                 providerWatch,
                                 enrolments,

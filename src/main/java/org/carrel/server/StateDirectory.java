@@ -25,7 +25,9 @@ enum StateDirectory {
     /// Published apps with their secrets, and the archives of their versions.
     PUBLISHING("publishing"),
     /// The output and history of sessions that have ended.
-    SESSION_LOGS("session-logs");
+    SESSION_LOGS("session-logs"),
+/// The replicated store.
+STORE("store");
 
     private final String directoryName;
 

@@ -19,6 +19,7 @@ import org.carrel.door.Door;
 import org.carrel.door.DoorLimits;
 import org.carrel.door.Lab;
 import org.carrel.door.PeerCalls;
+import org.carrel.legacy.LegacyBridge;
 import org.carrel.notice.NoticeBoard;
 import org.carrel.port.Admission;
 import org.carrel.port.Admission.Verdict;
@@ -27,6 +28,7 @@ import org.carrel.port.Node;
 import org.carrel.port.SharedNotice;
 import org.carrel.port.SharedUsers;
 import org.carrel.port.Views;
+import org.carrel.store.ReplicatedStore;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FakeNode;
 import org.carrel.trust.Role;
@@ -36,8 +38,23 @@ import org.carrel.trust.Trust;
 public final class PeerLab extends Lab {
     private final Map<Trust, CourseBook> courses = new HashMap<>();
 
+    private final Map<Trust, ReplicatedStore> stores = new HashMap<>();
+    private final Map<Trust, LegacyBridge> bridges = new HashMap<>();
+
     public PeerLab(Path directory) throws IOException {
         super(directory);
+    }
+
+    /// The node's replicated store; always the same one.
+    public ReplicatedStore store(Trust trust) {
+        return stores.computeIfAbsent(
+                trust,
+                _ -> keep(ReplicatedStore.open(directory.resolve("store-" + trust.node()), InstantSource.system())));
+    }
+
+    /// What the node answers to earlier versions; always the same one.
+    public LegacyBridge legacy(Trust trust) {
+        return bridges.computeIfAbsent(trust, _ -> new LegacyBridge(directory.resolve("state-" + trust.node())));
     }
 
     /// who signs in at a node
@@ -92,6 +109,8 @@ public final class PeerLab extends Lab {
                 node,
                 views,
                 admission,
+                store(trust),
+                legacy(trust),
                 auth.proofs(),
                 users,
                 auth.codes(),

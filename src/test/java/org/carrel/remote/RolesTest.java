@@ -122,6 +122,7 @@ class RolesTest {
                 .toList();
         assertThat(asked)
                 .containsExactlyInAnyOrder(
+                        NodeCalls.STORE,
                         NodeCalls.SHUT_OUT,
                         NodeCalls.CLAIM,
                         NodeCalls.RENEW,

@@ -1,4 +1,4 @@
-package org.carrel.auth;
+package org.carrel.file;
 
 import java.io.IOException;
 import java.nio.file.Files;

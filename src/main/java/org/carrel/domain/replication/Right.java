@@ -1,0 +1,47 @@
+package org.carrel.domain.replication;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/// A right that any node may grant or revoke. A grant lifts only the revocations that its writer has seen, so a
+/// revocation wins over every concurrent grant.
+/// @param given       whether the right was ever granted
+/// @param revocations a counter for each writer that has revoked the right: odd while that writer's last revocation is
+///                    in force, and even after it was lifted
+public record Right(boolean given, Map<String, Long> revocations) {
+    public static final Right NEVER_GIVEN = new Right(false, Map.of());
+    public static final Right GIVEN = new Right(true, Map.of());
+
+    public Right {
+        revocations = Map.copyOf(revocations);
+    }
+
+    public boolean inForce() {
+        return given && revocations.values().stream().allMatch(counter -> counter % 2 == 0);
+    }
+
+    public Right grant() {
+        Map<String, Long> lifted = new HashMap<>(revocations);
+        lifted.replaceAll((_, counter) -> counter + counter % 2);
+        return new Right(true, lifted);
+    }
+
+    /// Counts even if the right is already revoked, because another node may be granting it at the same time.
+    public Right revoke(String by) {
+        Map<String, Long> revoked = new HashMap<>(revocations);
+        revoked.merge(by, 1L, (counter, _) -> counter + 1 + counter % 2);
+        return new Right(given, revoked);
+    }
+
+    /// Grants or revokes the right, unless it already is as wanted.
+    public Right set(boolean wanted, String by) {
+        if (wanted == inForce()) return this;
+        return wanted ? grant() : revoke(by);
+    }
+
+    public Right merged(Right other) {
+        Map<String, Long> both = new HashMap<>(revocations);
+        other.revocations.forEach((writer, counter) -> both.merge(writer, counter, Math::max));
+        return new Right(given || other.given, both);
+    }
+}

@@ -1,0 +1,67 @@
+package org.carrel.legacy;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.carrel.domain.replication.Latest;
+import org.carrel.domain.replication.Right;
+import org.carrel.domain.replication.Rights;
+
+/// Translates between the store's mergeable fields and the earlier versions' records, in which a whole group of
+/// fields has one revision and the highest revision wins.
+///
+/// All earlier nodes count as one writer whose counters follow from the revision. Nodes that import different
+/// revisions of a record, at different times, therefore end up with the latest one when they merge.
+///
+/// In the other direction, a record is exported with a stored offset plus the number of changes that this version
+/// has made to it. That revision rises with every change and every merge, so the earlier nodes accept the record.
+final class LegacyRights {
+    private static final String WRITER = "legacy";
+    /// A counter is this multiple of the revision, plus 1 if revoked, or plus 2 if this version lifted the revocation.
+    private static final int COUNTERS_PER_REVISION = 4;
+    /// Leaves room for this version's changes between two revisions of a value.
+    private static final int VALUES_PER_REVISION = 1_000;
+
+    private LegacyRights() {}
+
+    /// @param sawRevoked whether the sender's previous message showed the right as revoked. Only then is it certain
+    ///                   that the sender has granted it again, and has not just missed a revocation by this version.
+    static Right imported(Right known, long revision, boolean inForce, boolean sawRevoked) {
+        Right merged = known.merged(new Right(inForce, Map.of(WRITER, COUNTERS_PER_REVISION * revision + (inForce ? 0 : 1))));
+        return inForce && sawRevoked ? merged.grant() : merged;
+    }
+
+    /// @param previous the members in the sender's previous message; pass `inForce` again if there was none
+    static Rights imported(Rights known, long revision, Set<String> inForce, Set<String> previous) {
+        Set<String> names = new HashSet<>(known.members().keySet());
+        names.addAll(inForce);
+        Map<String, Right> members = new HashMap<>();
+        for (String name : names)
+members.put(name, imported(known.get(name), revision, inForce.contains(name), !previous.contains(name)));
+        Right others = new Right(false, revision == 0 ? Map.of() : Map.of(WRITER, COUNTERS_PER_REVISION * revision - 1));
+        return known.merged(new Rights(members, others));
+    }
+
+    /// @param value must have the same `hashCode` on every node, as strings and records of strings do
+static <T> Latest<T> imported(Latest<T> known, long revision, T value) {
+        // Two earlier nodes can give different values the same revision.
+        return known.merged(new Latest<>(VALUES_PER_REVISION * revision, WRITER + value.hashCode(), value));
+    }
+
+    /// The number of changes that this version has made.
+    static long changes(Right right) {
+        long changes = right.given() ? 1 : 0;
+        for (Map.Entry<String, Long> each : right.revocations().entrySet())
+            changes += each.getKey().equals(WRITER) ? each.getValue() % COUNTERS_PER_REVISION == 2 ? 1 : 0 : each.getValue();
+        return changes;
+    }
+
+    static long changes(Rights rights) {
+        return rights.members().values().stream().mapToLong(LegacyRights::changes).sum();
+    }
+
+    static long changes(Latest<?> value) {
+        return value.revision() % VALUES_PER_REVISION;
+    }
+}

@@ -1,0 +1,61 @@
+package org.carrel.port;
+
+import java.util.Optional;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.UserId;
+
+/// Maps user names to account IDs and back. Everything that belongs to a user stores the ID and asks [#owns].
+///
+/// The answers come from the replicated store, so all nodes agree once they have the same records. No method blocks.
+public interface Accounts {
+    /// For programs without a user registry: every name has one account, which is never removed.
+    Accounts BY_NAME = new Accounts() {
+        @Override
+        public AccountId idOf(UserId name) {
+            return AccountId.derived(name, 0);
+        }
+
+        @Override
+        public Optional<UserId> nameOf(AccountId account) {
+            return Optional.of(account.firstName());
+        }
+
+        @Override
+        public boolean isRemoved(AccountId account) {
+            return false;
+        }
+
+        @Override
+        public long version() {
+            return 0;
+        }
+
+        @Override
+        public void onChange(Runnable listener) {}
+    };
+
+    /// The account that has this name now. If the name's last account was removed, the result is that account. If
+    /// the name was never used, the result is an ID that the first user with this name will own.
+    AccountId idOf(UserId name);
+
+    /// The current name of the user who owns this account's belongings: the account's own user, or the user to whom
+    /// an administrator handed them over. The name differs from the account's first name if two accounts were
+    /// created under one name during a network partition.
+    /// @return empty if the account was removed and not handed over, or if this node has not received it yet
+    Optional<UserId> nameOf(AccountId account);
+
+    /// Stays true after a hand-over. False for an account that this node has not received yet.
+    boolean isRemoved(AccountId account);
+
+    /// Whether the user who has this name now owns the belongings of this account. Use this method instead of
+    /// comparing IDs, because one user can own several.
+    default boolean owns(UserId name, AccountId account) {
+        return nameOf(account).filter(name::equals).isPresent();
+    }
+
+    /// Increases whenever an answer may have changed.
+    long version();
+
+    /// @param listener is called after each increase of [#version], on the thread that made the change; must not block
+    void onChange(Runnable listener);
+}

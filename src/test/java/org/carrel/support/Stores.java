@@ -1,0 +1,49 @@
+package org.carrel.support;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.carrel.domain.machine.NodeId;
+import org.carrel.store.Batch;
+import org.carrel.store.Change;
+import org.carrel.store.Cursor;
+import org.carrel.store.Disk;
+import org.carrel.store.ReplicatedStore;
+
+/// Replicated stores in one process. They exchange records only when a test says so, and are partitioned otherwise.
+public final class Stores {
+    private static final NodeId FOLLOWER = new NodeId("0000000000000001");
+    private static final AtomicInteger RUNS = new AtomicInteger();
+
+    private Stores() {}
+
+    public static ReplicatedStore inMemory(InstantSource clock) {
+        return on(new MemoryDisk(), clock);
+    }
+
+    /// Each call is a new start of the node.
+    public static ReplicatedStore on(Disk disk, InstantSource clock) {
+        return new ReplicatedStore(disk, clock, "run-%08d".formatted(RUNS.incrementAndGet()), Duration.ZERO);
+    }
+
+    /// Heals a partition between gateways: afterwards, all have the same records.
+    public static void exchange(ReplicatedStore... stores) {
+        for (ReplicatedStore from : stores)
+            for (ReplicatedStore to : stores) if (from != to) send(from, true, to, true);
+    }
+
+    public static void send(ReplicatedStore from, boolean fromGateway, ReplicatedStore to, boolean toGateway) {
+        try {
+            Batch<Change> batch = from.changesFor(FOLLOWER, toGateway, Cursor.START, Duration.ZERO);
+            for (Cursor sent = Cursor.START;
+                    !batch.next().equals(sent);
+                    batch = from.changesFor(FOLLOWER, toGateway, sent, Duration.ZERO)) {
+                to.receive(batch.changes(), fromGateway);
+                sent = batch.next();
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(interrupted);
+        }
+    }
+}
