@@ -2,6 +2,7 @@ package org.carrel.compat.connect;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.Principal;
@@ -21,7 +22,7 @@ class ConnectAccessTest {
         FakePublishing publishing = new FakePublishing() {
             @Override
             public Task await(Principal who, String deployment, int first, Duration wait) {
-                return watch(who, DEPLOYMENT, first, wait);
+                return watch(who, deploy(null, GUID, OptionalInt.empty(), false).id(), first, wait);
             }
         };
         ConnectFace face = new ConnectFace(publishing, _ -> new Claim.Unknown(), new TestClock());
