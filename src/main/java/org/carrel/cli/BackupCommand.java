@@ -95,11 +95,12 @@ final class BackupCommand implements Callable<Integer> {
     private List<String> verify() throws IOException, InterruptedException, Failure {
         if (recipient.isPresent())
             throw new Failure(Exit.USAGE, "--verify needs the private key. Use --key FILE instead of --recipient.");
-        Archive.Checked archive =
-                BackupFile.of(file, key, passphrase, environment).verify();
-        if (server.json) printJson(archive.end().missing());
-        else BackupFile.describe(archive, environment.out());
-        return archive.end().missing();
+        try (BackupFile backup = BackupFile.open(file, key, passphrase, environment)) {
+            Archive.Checked archive = backup.verify();
+            if (server.json) printJson(archive.end().missing());
+            else BackupFile.describe(archive, environment.out());
+            return archive.end().missing();
+        }
     }
 
     private List<String> create() throws IOException, Failure {

@@ -4,6 +4,8 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -16,12 +18,23 @@ import org.carrel.backup.Archive.Checked;
 import org.carrel.backup.Archive.OfNode;
 import org.carrel.backup.PartNames;
 
-/// An encrypted backup with the secret that opens it, for `carrel backup --verify` and `carrel restore`.
-public record BackupFile(Path file, Unlock unlock) {
+/// An encrypted backup with the secret that opens it, for `carrel backup --verify` and `carrel restore`. The file is
+/// opened only once, because a restore reads it again after giving up root.
+public final class BackupFile implements AutoCloseable {
     private static final int MAX_KEY_BYTES = 64 << 10;
 
+    private final Path file;
+    private final Unlock unlock;
+    private final FileChannel channel;
+
+    private BackupFile(Path file, Unlock unlock) throws IOException {
+        this.file = file;
+        this.unlock = unlock;
+        this.channel = FileChannel.open(file);
+    }
+
     /// Asks for the passphrase if the backup needs one and no file is given.
-    public static BackupFile of(
+    public static BackupFile open(
             Path file, Optional<Path> key, Optional<Path> passphrase, CommandEnvironment environment)
             throws IOException {
         if (key.isPresent())
@@ -38,19 +51,24 @@ public record BackupFile(Path file, Unlock unlock) {
         };
     }
 
-    /// The decrypted archive, from its start.
-    public InputStream open() throws IOException {
-        return new AgeInput(new BufferedInputStream(Files.newInputStream(file), 256 << 10), unlock);
+    /// The decrypted archive. The stream is valid until the next call, and the caller must not close it.
+    public InputStream fromStart() throws IOException {
+        return new AgeInput(new BufferedInputStream(Channels.newInputStream(channel.position(0)), 256 << 10), unlock);
     }
 
     /// Decrypts the whole file and verifies all checksums.
     public Checked verify() throws IOException, InterruptedException {
-        try (InputStream all = open()) {
-            return Archive.check(all);
+        try {
+            return Archive.check(fromStart());
         } catch (IOException damaged) {
             throw new IOException(
                     file + " is not a usable backup, and nothing was changed: " + damaged.getMessage(), damaged);
         }
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
     }
 
     /// Prints the date of a verified backup and a line for each node.

@@ -72,7 +72,12 @@ public final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         CommandEnvironment environment = CommandEnvironment.ofThisProcess(List::of);
-        BackupFile backup = BackupFile.of(file, key, passphrase, environment);
+        try (BackupFile backup = BackupFile.open(file, key, passphrase, environment)) {
+            return restore(backup, environment);
+        }
+    }
+
+    private int restore(BackupFile backup, CommandEnvironment environment) throws IOException, InterruptedException {
         Checked archive = backup.verify();
         if (list) {
             BackupFile.describe(archive, environment.out());
@@ -91,7 +96,7 @@ public final class RestoreCommand implements Callable<Integer> {
             throw new IOException("nothing was restored because the restore was not"
                     + " confirmed; use --yes to skip the confirmation");
         try (NodeRestore restore = new NodeRestore(archive, node, also, keepSettings, KindRegistry.ofThisMachine())) {
-            report(restore.run(backup::open), node);
+            report(restore.run(backup::fromStart), node);
         }
         archive.end().missing().forEach(what -> System.out.println("Missing from the backup: " + what));
         return 0;

@@ -68,9 +68,9 @@ public final class NodeRestore implements AutoCloseable {
     /// @param homesDirectory where the homes are, including those that were set aside
     public record Result(HomeRestore.Result homes, int replaced, String suffix, Path homesDirectory) {}
 
-    /// Opens the decrypted archive at its start.
-    public interface Opener {
-        InputStream open() throws IOException;
+    /// Provides the decrypted archive for each pass, and closes it after the restore.
+    public interface Source {
+        InputStream fromStart() throws IOException;
     }
 
     private interface PartAction {
@@ -98,7 +98,7 @@ public final class NodeRestore implements AutoCloseable {
                     + ". Stop it first (sessions keep running): systemctl stop carrel");
     }
 
-    public Result run(Opener archive) throws IOException, InterruptedException {
+    public Result run(Source archive) throws IOException, InterruptedException {
         if (others.isEmpty()) read(archive, this::restoreFiles, this::restoreData);
         else {
             read(archive, this::restoreFiles, this::surveyHome);
@@ -115,18 +115,16 @@ public final class NodeRestore implements AutoCloseable {
     }
 
     /// One pass over the complete parts of the nodes that are being restored.
-    private void read(Opener archive, PartAction... actions) throws IOException, InterruptedException {
-        try (InputStream all = archive.open()) {
-            Archive.read(all, (name, content) -> {
-                if (!completeParts.containsKey(name)) return;
-                if (name.equals(Archive.KEY)) key = Optional.of(KeyPart.read(content));
-                int slash = name.indexOf('/');
-                if (slash < 0) return;
-                NodeName of = new NodeName(name.substring(0, slash));
-                if (of.value().equals(node.name()) || others.contains(of))
-                    for (PartAction action : actions) action.run(of, name.substring(slash + 1), content);
-            });
-        }
+    private void read(Source archive, PartAction... actions) throws IOException, InterruptedException {
+        Archive.read(archive.fromStart(), (name, content) -> {
+            if (!completeParts.containsKey(name)) return;
+            if (name.equals(Archive.KEY)) key = Optional.of(KeyPart.read(content));
+            int slash = name.indexOf('/');
+            if (slash < 0) return;
+            NodeName of = new NodeName(name.substring(0, slash));
+            if (of.value().equals(node.name()) || others.contains(of))
+                for (PartAction action : actions) action.run(of, name.substring(slash + 1), content);
+        });
     }
 
     private void restoreFiles(NodeName of, String part, InputStream content) throws IOException {
