@@ -1,5 +1,5 @@
 // The map: every node as this one sees it, and what has happened to them since that one began.
-import { facts, list, me as askMe, stillIn } from "./api.js";
+import { facts, get, list, me as askMe, stillIn } from "./api.js";
 import { fill, h } from "./dom.js";
 import { connection, frame, nameTab, say, toast } from "./frame.js";
 import { warmHint } from "./gauges.js";
@@ -19,9 +19,11 @@ nameTab(t("cluster.title"));
 const box = h("ul.nodes");
 const count = h("p.soft");
 const hint = h("p.hint");
+const incomplete = h("p.sheet.attention", { hidden: true });
 const timeline = h("ol.timeline");
 main.append(
   h("div.section-head", {}, h("h1", {}, t("cluster.title")), count),
+  incomplete,
   h("section", { "aria-label": t("cluster.title") }, box, hint),
   h("section", { "aria-labelledby": "timeline" }, h("h2", { id: "timeline" }, t("cluster.timeline")), timeline),
 );
@@ -50,7 +52,9 @@ document.addEventListener("visibilitychange", () => document.hidden || load());
 
 async function load() {
   try {
-    const present = await list("/nodes");
+    const { items: present, missing = [] } = await get("/nodes");
+    incomplete.hidden = missing.length === 0;
+    incomplete.textContent = t("cluster.incomplete", { nodes: missing.join(", ") });
     const names = new Set(present.map((node) => node.name));
     [...nodes.keys()].filter((name) => !names.has(name)).forEach(left);
     present.forEach(take);

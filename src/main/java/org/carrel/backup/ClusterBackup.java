@@ -141,6 +141,8 @@ public final class ClusterBackup implements BackupCalendar.Writer {
                     .toList())
                 if (other.state() == OtherNode.State.UNREACHABLE) reportNode(other.name(), "the node is unreachable");
                 else if (!names.contains(other.name())) names.add(other.name());
+            for (String name : view.absentNames())
+                reportNode(new NodeName(name), "it has not been seen since this node started");
             Map<NodeName, Content> contents = new LinkedHashMap<>();
             boolean hasSharedHomes = false;
             for (NodeName name : names)

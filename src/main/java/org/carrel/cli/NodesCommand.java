@@ -10,6 +10,7 @@ import org.carrel.api.ApiClient;
 import org.carrel.api.ApiWords;
 import org.carrel.api.Json;
 import org.carrel.api.NodeInfo;
+import org.carrel.api.NodeList;
 import org.carrel.api.ProgramVersion;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -64,10 +65,16 @@ final class NodesCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, Failure {
         ApiClient client = server.client(environment);
-        List<NodeInfo> nodes = client.list(ApiWords.NODES, NodeInfo.class);
+        NodeList list = client.get(ApiWords.NODES, NodeList.class);
+        List<NodeInfo> nodes = list.items();
+        Optional<String> warning = Optional.ofNullable(list.missing())
+                .filter(missing -> !missing.isEmpty())
+                .map(missing -> "warning: the list is incomplete because these nodes have not been seen since Carrel"
+                        + " started: " + Formatting.clean(String.join(", ", missing)));
+        warning.ifPresent(environment.err()::println);
         if (ansible.inventory || ansible.list || ansible.host.isPresent())
-            environment.out().print(inventory(nodes, client.isLocal()));
-        else if (server.json) environment.out().println(Json.pretty(Map.of("items", nodes)));
+            environment.out().print(inventory(nodes, client.isLocal(), warning));
+        else if (server.json) environment.out().println(Json.pretty(list));
         else
             Formatting.table(
                             List.of(
@@ -87,7 +94,8 @@ final class NodesCommand implements Callable<Integer> {
         return Exit.OK.code();
     }
 
-    private String inventory(List<NodeInfo> nodes, boolean here) throws Failure {
+    /// @param warning becomes a comment in YAML, because that inventory is usually saved and used later
+    private String inventory(List<NodeInfo> nodes, boolean here, Optional<String> warning) throws Failure {
         AnsibleInventory inventory;
         try {
             inventory = new AnsibleInventory(nodes, here);
@@ -103,7 +111,8 @@ final class NodesCommand implements Callable<Integer> {
                             "Node \"" + Formatting.clean(name)
                                     + "\" not found. To list the nodes, run: carrel nodes")));
         }
-        return ansible.list || server.json ? line(inventory.list()) : inventory.yaml();
+        if (ansible.list || server.json) return line(inventory.list());
+        return warning.map(text -> "# " + text + "\n").orElse("") + inventory.yaml();
     }
 
     private static String line(Map<String, Object> value) {

@@ -1,6 +1,9 @@
 package org.carrel.cluster;
 
 import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.http.Feed;
 import org.carrel.port.OtherNode;
@@ -16,6 +19,7 @@ public final class ClusterViews implements Views, AutoCloseable {
     private final ViewFollower own;
     private View last;
     private Map<NodeName, OtherNode> others = Map.of();
+    private Set<NodeName> absent = Set.of();
     /// of the views that are given out; the agent's own rises by itself, changes of the others add to it
     private long changes;
 
@@ -36,7 +40,19 @@ public final class ClusterViews implements Views, AutoCloseable {
         if (seen.equals(others)) return;
         if (isNews(seen)) changes++;
         others = Map.copyOf(seen);
+        absent = without(absent, seen.keySet());
         publish();
+    }
+
+    /// Changes the set of absent members atomically; see `AbsentMembers`.
+    /// @return whether the set changed
+    synchronized boolean updateAbsent(UnaryOperator<Set<NodeName>> change) {
+        Set<NodeName> next = Set.copyOf(change.apply(absent));
+        if (next.equals(absent)) return false;
+        absent = next;
+        changes++;
+        publish();
+        return true;
     }
 
     /// Loads and phi change every second and are no news.
@@ -52,8 +68,18 @@ public final class ClusterViews implements Views, AutoCloseable {
         return false;
     }
 
+    /// @return whether the node was absent
+    boolean forgetAbsent(NodeName name) {
+        return updateAbsent(before -> without(before, Set.of(name)));
+    }
+
+    private static Set<NodeName> without(Set<NodeName> names, Set<NodeName> removed) {
+        return names.stream().filter(name -> !removed.contains(name)).collect(Collectors.toUnmodifiableSet());
+    }
+
     private void publish() {
-        board.publish(new View(last.version() + changes, last.sessions(), last.samples(), last.nodes(), others));
+        board.publish(
+                new View(last.version() + changes, last.sessions(), last.samples(), last.nodes(), others, absent));
     }
 
     @Override

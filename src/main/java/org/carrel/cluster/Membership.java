@@ -90,6 +90,9 @@ public final class Membership implements Probes.Answerer, Members, AutoCloseable
         this.parts = parts;
         memory = MembershipFile.open(parts.directory());
         book.remember(memory.doors());
+        parts.views().updateAbsent(_ -> memory.members());
+        // This node may have been renamed to the name of a former member.
+        parts.views().forgetAbsent(parts.self().name());
         peerDiscovery = new PeerDiscovery(parts.settings(), parts.self(), parts.callsigns(), book);
         thread = Thread.ofPlatform().daemon().name("membership").start(this::live);
     }
@@ -217,6 +220,7 @@ public final class Membership implements Probes.Answerer, Members, AutoCloseable
 
     @Override
     public Forgot forget(NodeName name) {
+        if (parts.views().forgetAbsent(name)) return new Forgot.Done();
         OtherNode node = parts.views().current().others().get(name);
         Optional<MembershipRun> membershipRun = present;
         if (node == null || membershipRun.isEmpty()) return new Forgot.Unknown();

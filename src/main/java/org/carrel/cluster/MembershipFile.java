@@ -6,8 +6,14 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.membership.AbsentMembers;
 import org.carrel.domain.membership.Candidate;
 import org.carrel.file.AtomicFile;
 import org.slf4j.Logger;
@@ -19,6 +25,7 @@ import org.slf4j.LoggerFactory;
 ///     run <number>
 ///     island <id>
 ///     door <host:port>      at most 200
+///     member <name>         at most 200
 ///
 /// Lines that make no sense are passed over: at worst this node has to look for the others anew.
 final class MembershipFile {
@@ -30,6 +37,8 @@ final class MembershipFile {
     private long run;
     private Optional<String> island = Optional.empty();
     private List<Candidate> doors = List.of();
+    private Set<NodeName> members = new HashSet<>();
+    private final Optional<String> islandAtStart;
 
     /// @param directory of membership's own, there already
     static MembershipFile open(Path directory) {
@@ -45,6 +54,9 @@ final class MembershipFile {
                 log.warn("ignored an invalid line in {} length={}", file, line.length());
         }
         doors = List.copyOf(found);
+        islandAtStart = island;
+        // Older versions stored no names.
+        if (members.isEmpty()) doors.stream().map(AbsentMembers::nameAt).forEach(members::add);
     }
 
     private List<String> lines() {
@@ -85,6 +97,14 @@ final class MembershipFile {
                     return false;
                 }
             }
+            case "member" -> {
+                if (members.size() >= DOORS_MOST) return false;
+                try {
+                    members.add(new NodeName(value));
+                } catch (IllegalArgumentException invalid) {
+                    return false;
+                }
+            }
             default -> {
                 return false;
             }
@@ -100,6 +120,15 @@ final class MembershipFile {
         return doors;
     }
 
+    synchronized Set<NodeName> members() {
+        return Set.copyOf(members);
+    }
+
+    /// Whether this node was in that island when it last ran.
+    boolean wasIn(String id) {
+        return islandAtStart.equals(Optional.of(id));
+    }
+
     /// @return greater than for any run before
     synchronized long nextRun() throws IOException {
         run = Math.min(run + 1, 999_999_999);
@@ -108,9 +137,15 @@ final class MembershipFile {
     }
 
     /// Writes only what changed.
-    synchronized void put(Optional<String> newIsland, List<Candidate> newDoors) throws IOException {
+    synchronized void put(Optional<String> newIsland, List<Candidate> newDoors, Set<NodeName> newMembers)
+            throws IOException {
         List<Candidate> some = newDoors.stream().sorted().limit(DOORS_MOST).toList();
-        if (island.equals(newIsland) && doors.equals(some)) return;
+        Set<NodeName> names = newMembers.stream()
+                .sorted(Comparator.comparing(NodeName::value))
+                .limit(DOORS_MOST)
+                .collect(Collectors.toSet());
+        if (island.equals(newIsland) && doors.equals(some) && members.equals(names)) return;
+        members = names;
         island = newIsland;
         doors = some;
         write();
@@ -120,6 +155,7 @@ final class MembershipFile {
         StringBuilder text = new StringBuilder("run " + run + "\n");
         island.ifPresent(id -> text.append("island ").append(id).append('\n'));
         for (Candidate door : doors) text.append("door ").append(door).append('\n');
+        for (NodeName member : members) text.append("member ").append(member).append('\n');
         AtomicFile.replace(file, text.toString().getBytes(StandardCharsets.UTF_8));
     }
 }

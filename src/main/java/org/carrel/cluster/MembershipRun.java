@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import org.carrel.cluster.PekkoCluster.Seen;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.membership.AbsentMembers;
 import org.carrel.domain.membership.Candidate;
 import org.carrel.domain.membership.ClusterFormation;
 import org.carrel.domain.membership.Island;
@@ -205,7 +206,7 @@ final class MembershipRun {
                 theirs.id(),
                 where,
                 theirs.reachable());
-        remember(Optional.of(theirs.id()), memory.doors());
+        remember(Optional.of(theirs.id()), memory.doors(), memory.members());
         over = true;
     }
 
@@ -235,6 +236,9 @@ final class MembershipRun {
         long version = parts.own().current().version();
         boolean isTime = now - saidAt >= (version == saidVersion ? SAY_EVERY : SAY_NEWS_EVERY);
         if (isTime || isNews(others)) parts.views().others(others);
+        boolean hasRejoined = memory.wasIn(island) && !others.isEmpty();
+        parts.views()
+                .updateAbsent(absent -> AbsentMembers.remaining(absent, others.keySet(), doors(others), hasRejoined));
         if (isTime) {
             saidAt = now;
             saidVersion = version;
@@ -248,7 +252,9 @@ final class MembershipRun {
         agree();
         if (now - writtenAt >= WRITE_EVERY) {
             writtenAt = now;
-            remember(Optional.of(island), doors(others));
+            Set<NodeName> names = new HashSet<>(others.keySet());
+            names.addAll(parts.views().current().absent());
+            remember(Optional.of(island), doors(others), names);
         }
     }
 
@@ -308,9 +314,9 @@ final class MembershipRun {
         return doors;
     }
 
-    private void remember(Optional<String> id, List<Candidate> doors) {
+    private void remember(Optional<String> id, List<Candidate> doors, Set<NodeName> names) {
         try {
-            memory.put(id, doors);
+            memory.put(id, doors, names);
         } catch (IOException full) {
             log.warn("could not save the member list cause={}", full.toString());
         }

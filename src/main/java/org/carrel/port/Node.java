@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.machine.ClockReading;
 import org.carrel.domain.node.Metadata;
 import org.carrel.domain.placement.PlacementCall;
 import org.carrel.domain.placement.PlacementReply;
@@ -103,6 +104,9 @@ public interface Node {
     /// As which account of that machine somebody's sessions would run, or why as none.
     /// @return words for administrators
     String account(UserId user) throws IOException, InterruptedException;
+
+    /// @throws IOException also if the node runs a version that does not report its clock
+    ClockReading clock() throws IOException, InterruptedException;
 
     /// Those that it manages.
     Pools pools() throws IOException;

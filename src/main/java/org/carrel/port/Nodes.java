@@ -26,7 +26,7 @@ public interface Nodes {
     }
 
     /// @param answers this node's first
-    /// @param silent  who is out of reach, or didn't answer in time, by name
+    /// @param silent  the nodes that are unreachable or absent, or did not respond in time, sorted by name
     record Heard<T>(Map<NodeName, T> answers, Set<NodeName> silent) {}
 
     /// Asks all machines of the view at once, but for those that are out of reach.
@@ -34,6 +34,7 @@ public interface Nodes {
         long deadline = System.nanoTime() + patience.toNanos();
         Map<NodeName, T> answers = new LinkedHashMap<>();
         Set<NodeName> silent = new TreeSet<>(Comparator.comparing(NodeName::value));
+        silent.addAll(view.absent());
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
         try {
             Map<NodeName, Future<T>> asked = new LinkedHashMap<>();

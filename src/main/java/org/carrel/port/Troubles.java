@@ -11,9 +11,7 @@ public interface Troubles {
     /// those that last
     List<Trouble> present();
 
-    /// @param about `settings`, `users`, `users-differ`, `warm`, `orphan`, `fork`, `source`, `files`, `disk`, `ledger`,
-    /// `backup` or
-    /// `pools`
+    /// @param about the kind of problem; pages show the message `admin.trouble.<about>` as its heading
     /// @param what  a sentence; for a file with its name and line
     /// @param next  what to do
     record Trouble(String about, String what, String next) {}

@@ -20,21 +20,37 @@ import org.carrel.domain.session.SessionKey;
 /// @param samples what was last observed of each; a new sample makes a new view of the same version
 /// @param nodes this one, as its own agent says
 /// @param others the other nodes of the cluster; all that is said of them is a hint
+/// @param absent former members that this node has not seen since it started; lists and reports lack their part
 public record View(
         long version,
         Map<SessionId, Session> sessions,
         Map<SessionId, Sample> samples,
         List<NodeFacts> nodes,
-        Map<NodeName, OtherNode> others) {
+        Map<NodeName, OtherNode> others,
+        Set<NodeName> absent) {
     public static final View EMPTY = new View(0, Map.of(), Map.of(), List.of());
 
     public View {
         sessions = SessionTable.of(sessions);
     }
 
+    /// Of a node that has seen all members.
+    public View(
+            long version,
+            Map<SessionId, Session> sessions,
+            Map<SessionId, Sample> samples,
+            List<NodeFacts> nodes,
+            Map<NodeName, OtherNode> others) {
+        this(version, sessions, samples, nodes, others, Set.of());
+    }
+
     /// Of a node that is alone.
     public View(long version, Map<SessionId, Session> sessions, Map<SessionId, Sample> samples, List<NodeFacts> nodes) {
         this(version, sessions, samples, nodes, Map.of());
+    }
+
+    public List<String> absentNames() {
+        return absent.stream().map(NodeName::value).sorted().toList();
     }
 
     /// The sessions, by owner and key too.

@@ -119,7 +119,8 @@ public final class Neighbours implements Views, AutoCloseable {
                 merged.sessions(),
                 merged.samples(),
                 mine.nodes(),
-                RestartedNodes.reachable(mine.others(), answering(others), time.instant()));
+                RestartedNodes.reachable(mine.others(), answering(others), time.instant()),
+                mine.absent());
         last = new Merged(mine, others, view);
         return view;
     }

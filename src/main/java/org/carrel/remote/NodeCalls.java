@@ -52,6 +52,8 @@ final class NodeCalls {
 
     static final NodeCall<Words.Drain, Nothing> DRAIN =
             row("/v1/drain", GATEWAYS, ANY, Words.Drain.class, Nothing.class, NodeServer::drain);
+    static final NodeCall<Nothing, Words.Clock> CLOCK =
+            row("/v1/clock", GATEWAYS, ANY, Nothing.class, Words.Clock.class, NodeServer::clock);
     static final NodeCall<Words.ChangeMetadata, Words.MetadataNow> METADATA = row(
             "/v1/metadata", GATEWAYS, ANY, Words.ChangeMetadata.class, Words.MetadataNow.class, NodeServer::metadata);
     static final NodeCall<Words.AskService, Words.ServiceNow> SERVICE =

@@ -14,6 +14,7 @@ import java.util.Set;
 import org.carrel.api.ClaimInfo;
 import org.carrel.api.NoticeInfo;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.machine.ClockReading;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.membership.MembershipClaim;
 import org.carrel.domain.session.SessionId;
@@ -153,6 +154,11 @@ public final class NodeServer implements Calls, AutoCloseable {
     Words.FileUsersNow fileUsers(Peer peer, Words.AskFileUsers asked) throws IOException, InterruptedException {
         FileUsers now = node.fileUsers(asked.digest());
         return new Words.FileUsersNow(now.digest(), now.users());
+    }
+
+    Words.Clock clock(Peer peer, Words.Nothing asked) throws IOException, InterruptedException {
+        ClockReading now = node.clock();
+        return new Words.Clock(now.system(), now.internal());
     }
 
     Words.AccountNow account(Peer peer, Words.AskAccount asked) throws IOException, InterruptedException {

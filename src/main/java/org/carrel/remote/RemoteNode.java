@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.machine.ClockReading;
 import org.carrel.domain.node.Metadata;
 import org.carrel.domain.node.NodeAnswer;
 import org.carrel.domain.placement.PlacementCall;
@@ -211,6 +212,12 @@ final class RemoteNode implements Node {
     public FileUsers fileUsers(String known) throws IOException, InterruptedException {
         Words.FileUsersNow now = call(NodeCalls.FILE_USERS, new Words.AskFileUsers(known), END_PATIENCE);
         return new FileUsers(now.digest(), new TreeMap<>(now.users()));
+    }
+
+    @Override
+    public ClockReading clock() throws IOException, InterruptedException {
+        Words.Clock clock = call(NodeCalls.CLOCK, new Words.Nothing(), PATIENCE);
+        return new ClockReading(clock.system(), clock.internal());
     }
 
     @Override

@@ -421,6 +421,13 @@ final class Words {
         }
     }
 
+    record Clock(Instant system, Instant internal) {
+        Clock {
+            Wire.must(system, "system");
+            Wire.must(internal, "internal");
+        }
+    }
+
     record AccountNow(String account) {
         AccountNow {
             Wire.must(account, "account");

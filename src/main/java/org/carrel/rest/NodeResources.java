@@ -11,6 +11,7 @@ import org.carrel.api.GuestInfo;
 import org.carrel.api.HappenedInfo;
 import org.carrel.api.Items;
 import org.carrel.api.NodeInfo;
+import org.carrel.api.NodeList;
 import org.carrel.api.TroubleInfo;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.machine.NodeName;
@@ -69,7 +70,10 @@ final class NodeResources {
         return List.of(
                 Route.get(ApiWords.NODES, "listNodes", "List the nodes")
                         .to(AccessRule.USE)
-                        .answers(200, new Shape.ListOf(NodeInfo.class), "the nodes")
+                        .answers(
+                                200,
+                                new Shape.Record(NodeList.class),
+                                "the nodes; the list is incomplete if 'missing' names any node")
                         .by(this::list),
                 Route.get(ONE, "getNode", "Get a node")
                         .to(AccessRule.USE)
@@ -167,24 +171,24 @@ final class NodeResources {
     private Answer forget(ApiCall apiCall) throws IOException {
         Optional<OtherNode> other = other(apiCall);
         if (Boolean.TRUE.equals(apiCall.body(ForgetRequest.class).revoke())) return shutOut(apiCall, other);
-        if (other.isEmpty()) {
+        if (other.isEmpty() && !views.current().absentNames().contains(apiCall.name("name"))) {
             NodeFacts own = node(apiCall);
             throw apiCall.refuse(
                     409, own.name() + " is the node that received this request; a node cannot remove itself");
         }
-        NodeName name = other.get().name();
+        NodeName name = new NodeName(apiCall.name("name"));
+        NodeInfo node = other.map(this::info).orElseGet(() -> folding.unknown(name.value()));
         return switch (members.forget(name)) {
             case Forgot.Done() -> {
                 audit.note(Entry.of(What.NODE_FORGET, apiCall.asker().user(), Entry.OK)
                         .with("node", name)
                         .asked(apiCall.head()));
-                yield ApiCall.json(202, info(other.get()));
+                yield ApiCall.json(202, node);
             }
             case Forgot.Reachable() ->
                 throw apiCall.refuse(
                         409,
-                        name + " is still reachable (state: "
-                                + other.get().state().word() + "); stop Carrel on that node first");
+                        name + " is still reachable (state: " + node.state() + "); stop Carrel on that node first");
             case Forgot.Unknown() -> throw apiCall.refuse(404, UnknownNames.noNode(views.current()));
         };
     }
@@ -218,11 +222,11 @@ final class NodeResources {
     }
 
     private Answer list(ApiCall apiCall) {
-        return ApiCall.json(
-                200,
-                new Items<>(folding.all(views.current()).stream()
-                        .sorted(Comparator.comparing(NodeInfo::name))
-                        .toList()));
+        View view = views.current();
+        List<NodeInfo> known = folding.all(view).stream()
+                .sorted(Comparator.comparing(NodeInfo::name))
+                .toList();
+        return ApiCall.json(200, new NodeList(known, view.absentNames()));
     }
 
     private Answer drain(ApiCall apiCall, boolean on) throws InterruptedException {

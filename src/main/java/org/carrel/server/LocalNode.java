@@ -2,6 +2,7 @@ package org.carrel.server;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -14,6 +15,7 @@ import org.carrel.agent.ChildKeeper;
 import org.carrel.agent.EndedLogs;
 import org.carrel.auth.file.UsersFile;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.machine.ClockReading;
 import org.carrel.domain.node.Metadata;
 import org.carrel.domain.placement.PlacementCall;
 import org.carrel.domain.placement.PlacementReply;
@@ -58,6 +60,7 @@ final class LocalNode implements Node {
     private final SessionLedger ledger;
     private final SessionHistory history;
     private final AuditLog audit;
+    private final InstantSource time;
     private final EndedLogs endedLogs;
     private volatile Optional<FrontParts> fronts = Optional.empty();
     private volatile Optional<HomeDesk> homes = Optional.empty();
@@ -76,7 +79,9 @@ final class LocalNode implements Node {
             SessionLedger ledger,
             SessionHistory history,
             AuditLog audit,
-            EndedLogs endedLogs) {
+            EndedLogs endedLogs,
+            InstantSource time) {
+        this.time = time;
         this.agent = agent;
         this.placing = placing;
         this.ledger = ledger;
@@ -221,6 +226,11 @@ final class LocalNode implements Node {
     @Override
     public FileUsers fileUsers(String known) throws IOException {
         return there(usersFile, "users file").told(known);
+    }
+
+    @Override
+    public ClockReading clock() {
+        return new ClockReading(Instant.now(), time.instant());
     }
 
     @Override

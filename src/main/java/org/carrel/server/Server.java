@@ -279,7 +279,7 @@ public final class Server implements AutoCloseable {
             boolean copied = me.isPresent() && me.get().copiedFrom().isPresent();
             homes = open(HomeSide.open(settings, copied, catalogue, plugIns));
             NodeAnswers placing = new NodeAnswers(settings.node().name(), agent, homes.homes(), time);
-            here = new LocalNode(agent, placing, ledger.own(), history, audit, endedLogs);
+            here = new LocalNode(agent, placing, ledger.own(), history, audit, endedLogs, time);
             OwnPublishDesk publishDesk = published.desk(agent);
             open(publishDesk.builds());
             here.serves(publishDesk);
@@ -479,6 +479,8 @@ public final class Server implements AutoCloseable {
                                 ledger.troubles(),
                                 homes.troubles(),
                                 backups.troubles(),
+                                new AbsentNodeTroubles(cluster.views),
+                                new ClockTroubles(cluster.views, cluster.nodes, here::clock),
                                 () -> ofPools)),
                 notices,
                 new Courses(
@@ -497,10 +499,15 @@ public final class Server implements AutoCloseable {
     }
 
     private PortalPages pages(Api api) {
+        metrics.gauge(
+                "carrel_settings_faults",
+                "1 if the settings file or an app directory has an error, otherwise 0",
+                Map.of(),
+                () -> catalogue.lastProblem().isPresent() ? 1 : 0);
         OpsHandler ops = new OpsHandler(
                 metrics,
                 List.of(
-                        new OpsHandler.Check("disk", settingsMapping::diskObstacle),
+                        new OpsHandler.Check("disk", settingsMapping::diskWarning),
                         new OpsHandler.Check(
                                 "settings", () -> catalogue.lastProblem().map(SettingsReport::pretty))));
         return new PortalPages(new PortalPages.Parts(

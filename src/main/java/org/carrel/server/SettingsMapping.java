@@ -117,7 +117,7 @@ record SettingsMapping(Settings settings) {
         return settings.hosts().isEmpty() ? "localhost" : settings.hosts().getFirst();
     }
 
-    Optional<String> diskObstacle() {
+    Optional<String> diskWarning() {
         Path state = settings.stateDirectory();
         try {
             long free = Files.getFileStore(state).getUsableSpace();

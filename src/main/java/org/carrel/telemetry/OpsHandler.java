@@ -19,8 +19,11 @@ import org.carrel.http.Routes.Row;
 
 /// `/metrics`, `/health/live` and `/health/ready`, for machines.
 ///
-/// Metrics and the reasons for not being ready are for this machine, or for bearers of scope `metrics` or `admin`; the
-/// bare status of health is for everybody, since load balancers ask for it.
+/// A node that can answer `/health/ready` serves the portal, so it is always ready. Problems are reported as warnings
+/// instead: they often affect all nodes at once, and a load balancer would then have no node left.
+///
+/// Anyone may read the status. Metrics and warnings require a request from this machine, or the scope `metrics` or
+/// `admin`.
 public final class OpsHandler implements RoutedHandler {
     private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -33,9 +36,8 @@ public final class OpsHandler implements RoutedHandler {
                     new Row(Routes.READ, "/health/ready", AccessRule.ANYONE, request -> ready(mayRead(request)))),
             (_, denial) -> refuse(denial));
 
-    /// Something that must hold before users are sent here.
-    /// @param obstacle a sentence, while it doesn't hold
-    public record Check(String name, Supplier<Optional<String>> obstacle) {}
+    /// @param warning a message while there is a problem
+    public record Check(String name, Supplier<Optional<String>> warning) {}
 
     public OpsHandler(Metrics metrics, List<Check> checks) {
         this.metrics = metrics;
@@ -69,19 +71,17 @@ public final class OpsHandler implements RoutedHandler {
     }
 
     private Answer.Whole ready(boolean detailed) {
-        Map<String, String> obstacles = new LinkedHashMap<>();
-        for (Check check : checks) obstacle(check).ifPresent(why -> obstacles.put(check.name(), why));
+        Map<String, String> warnings = new LinkedHashMap<>();
+        if (detailed) for (Check check : checks) warning(check).ifPresent(it -> warnings.put(check.name(), it));
         Map<String, Object> body = new LinkedHashMap<>();
-        body.put("ready", obstacles.isEmpty());
-        if (detailed && !obstacles.isEmpty()) body.put("notReady", obstacles);
-        Answer.Whole answer = Answer.json(obstacles.isEmpty() ? 200 : 503, Json.bytes(body));
-        return obstacles.isEmpty() ? answer : answer.with("Retry-After", "5");
+        body.put("ready", true);
+        if (!warnings.isEmpty()) body.put("warnings", warnings);
+        return Answer.json(200, Json.bytes(body));
     }
 
-    /// A check that breaks doesn't hold.
-    private static Optional<String> obstacle(Check check) {
+    private static Optional<String> warning(Check check) {
         try {
-            return check.obstacle().get();
+            return check.warning().get();
         } catch (RuntimeException broken) {
             return Optional.of("the health check could not be run: " + broken);
         }

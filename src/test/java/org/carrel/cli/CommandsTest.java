@@ -522,6 +522,21 @@ class CommandsTest {
     }
 
     @Test
+    void a_partial_node_list_says_so_in_every_format() throws Exception {
+        assertThat(run("nodes")).isZero();
+        assertThat(err.toString()).isEmpty();
+        server.house.agent.misses(new NodeName("n2"));
+        for (String format : List.of("--list", "--ansible", "--json")) {
+            out.reset();
+            err.reset();
+            assertThat(run("nodes", format)).isZero();
+            assertThat(err.toString()).contains("the list is incomplete", "n2");
+            if (format.equals("--ansible")) assertThat(output()).startsWith("# warning: the list is incomplete");
+        }
+        assertThat(json().at("/missing").toString()).isEqualTo("[\"n2\"]");
+    }
+
+    @Test
     void an_inventory_is_printed_for_a_file() {
         server.house.agent.sees(silent());
         assertThat(run("nodes", "--ansible")).isZero();

@@ -8,7 +8,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
+import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.membership.Candidate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,21 +26,30 @@ class MembershipFileTest {
     void what_was_put_is_there_after_a_restart() throws Exception {
         MembershipFile before = MembershipFile.open(directory);
         assertThat(before.nextRun()).isEqualTo(1);
-        before.put(Optional.of("a-1"), List.of(N3, N2));
+        before.put(Optional.of("a-1"), List.of(N3, N2), Set.of(new NodeName("n2")));
 
         MembershipFile after = MembershipFile.open(directory);
         assertThat(after.island()).contains("a-1");
         assertThat(after.doors()).containsExactly(N2, N3);
+        assertThat(after.members()).containsExactly(new NodeName("n2"));
         assertThat(after.nextRun()).isEqualTo(2);
         assertThat(MembershipFile.open(directory).nextRun()).isEqualTo(3);
     }
 
     @Test
+    void members_stored_by_an_older_version_are_named_after_their_addresses() throws Exception {
+        write("run 7\nisland a\ndoor 10.0.0.2:7443\ndoor [fe80::]:1\n");
+        assertThat(MembershipFile.open(directory).members())
+                .extracting(NodeName::value)
+                .containsExactlyInAnyOrder("node-at-10-0-0-2", "node-at-fe80-1");
+    }
+
+    @Test
     void nothing_is_written_when_nothing_changed() throws Exception {
         MembershipFile memory = MembershipFile.open(directory);
-        memory.put(Optional.of("a"), List.of(N2));
+        memory.put(Optional.of("a"), List.of(N2), Set.of());
         Files.delete(directory.resolve("members"));
-        memory.put(Optional.of("a"), List.of(N2));
+        memory.put(Optional.of("a"), List.of(N2), Set.of());
         assertThat(directory.resolve("members")).doesNotExist();
     }
 
@@ -46,7 +57,7 @@ class MembershipFileTest {
     void no_more_doors_are_kept_than_fit() throws Exception {
         List<Candidate> many = new ArrayList<>();
         for (int i = 0; i < 1000; i++) many.add(new Candidate("n" + i, 7443));
-        MembershipFile.open(directory).put(Optional.empty(), many);
+        MembershipFile.open(directory).put(Optional.empty(), many, Set.of());
         assertThat(MembershipFile.open(directory).doors()).hasSize(MembershipFile.DOORS_MOST);
     }
 

@@ -527,7 +527,8 @@ final class RunningCarrel implements AutoCloseable {
     public void close() throws Exception {
         try {
             // with the first of several in one program all end; whoever began sessions on them has to end them before
-            if (!demo && !sharesProgram && !words.contains("--end-sessions")) endSessions();
+            boolean isRunning = process != null && process.isAlive();
+            if (isRunning && !demo && !sharesProgram && !words.contains("--end-sessions")) endSessions();
         } finally {
             if (process != null) stop();
         }

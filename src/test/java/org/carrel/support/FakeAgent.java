@@ -88,6 +88,7 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
     /// everybody is in the group `people`
     public volatile GroupRules rules = GroupRules.NONE;
     private boolean draining;
+    private Set<NodeName> absent = Set.of();
     private long version;
     private int made;
 
@@ -451,6 +452,13 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
         publish();
     }
 
+    /// Adds a former member that has not been seen since the start.
+    public synchronized void misses(NodeName node) {
+        absent = Set.of(node);
+        version++;
+        publish();
+    }
+
     /// another node, as membership would put it into the view
     public void sees(OtherNode other) {
         others.put(other.name(), other);
@@ -476,7 +484,7 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
                 "each user has a uid",
                 metadata,
                 List.of());
-        view = new View(version, Map.copyOf(sessions), Map.copyOf(samples), List.of(facts), Map.copyOf(others));
+        view = new View(version, Map.copyOf(sessions), Map.copyOf(samples), List.of(facts), Map.copyOf(others), absent);
         for (Follower<View> follower : List.copyOf(followers)) follower.offer(view);
     }
 

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.machine.ClockReading;
 import org.carrel.domain.node.Metadata;
 import org.carrel.domain.placement.PlacementCall;
 import org.carrel.domain.placement.PlacementReply;
@@ -136,6 +137,11 @@ public class FakeNode implements Node {
 
     @Override
     public FileUsers fileUsers(String known) throws IOException, InterruptedException {
+        throw silent();
+    }
+
+    @Override
+    public ClockReading clock() throws IOException, InterruptedException {
         throw silent();
     }
 

@@ -116,23 +116,24 @@ class MetricsTest {
     }
 
     @Test
-    void live_is_always_200_and_ready_says_what_is_not() throws Exception {
+    void live_is_always_200_and_a_problem_is_a_warning_that_leaves_the_node_ready() throws Exception {
         TestRequest ready = TestRequest.get("/health/ready");
         assertThat(status(ready)).isEqualTo(200);
         obstacle.set(Optional.of("adopting 3 sessions in /var/lib/carrel"));
         assertThat(status(TestRequest.get("/health/live"))).isEqualTo(200);
-        assertThat(status(ready)).isEqualTo(503);
-        assertThat(body(ready)).contains("\"agent\":\"adopting 3 sessions");
-        assertThat(body(ready.from(far()))).isEqualTo("{\"ready\":false}");
+        assertThat(status(ready)).isEqualTo(200);
+        assertThat(body(ready)).contains("\"warnings\":{\"agent\":\"adopting 3 sessions");
+        assertThat(body(ready.from(far()))).isEqualTo("{\"ready\":true}");
     }
 
     @Test
-    void a_check_that_breaks_does_not_hold() throws Exception {
+    void a_check_that_fails_is_a_warning() throws Exception {
         OpsHandler broken = new OpsHandler(metrics, List.of(new Check("disk", () -> {
             throw new IllegalStateException("boom");
         })));
-        assertThat(((Answer.Whole) broken.answer(TestRequest.get("/health/ready"))).status())
-                .isEqualTo(503);
+        Answer.Whole ready = (Answer.Whole) broken.answer(TestRequest.get("/health/ready"));
+        assertThat(ready.status()).isEqualTo(200);
+        assertThat(ready.body()).asString().contains("boom");
     }
 
     @Test

@@ -1,0 +1,31 @@
+package org.carrel.domain.machine;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/// The two clocks of a node, read at one moment.
+/// @param system   the machine's clock
+/// @param internal Carrel's clock, which is set from the machine's clock at startup and ignores later jumps
+public record ClockReading(Instant system, Instant internal) {
+    /// Far more than synchronized clocks differ.
+    public static final Duration MAX_SKEW = Duration.ofSeconds(5);
+
+    /// @param offset       positive if the other node is ahead
+    /// @param onlyInternal the machines' clocks agree, so one of them was corrected after Carrel started
+    public record Skew(Duration offset, boolean onlyInternal) {}
+
+    /// Compares this reading of another node with local readings from before and after the request. Only the distance
+    /// from that interval counts, so a slow response is never mistaken for skew.
+    public Optional<Skew> skewFrom(ClockReading before, ClockReading after) {
+        return offset(system, before.system, after.system)
+                .map(offset -> new Skew(offset, false))
+                .or(() -> offset(internal, before.internal, after.internal).map(offset -> new Skew(offset, true)));
+    }
+
+    private static Optional<Duration> offset(Instant other, Instant before, Instant after) {
+        if (other.isAfter(after.plus(MAX_SKEW))) return Optional.of(Duration.between(after, other));
+        if (other.isBefore(before.minus(MAX_SKEW))) return Optional.of(Duration.between(before, other));
+        return Optional.empty();
+    }
+}

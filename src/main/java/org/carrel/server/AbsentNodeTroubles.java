@@ -1,0 +1,21 @@
+package org.carrel.server;
+
+import java.util.List;
+import org.carrel.port.Troubles;
+import org.carrel.port.Views;
+
+/// Reports former cluster members that this node has not seen since it started.
+record AbsentNodeTroubles(Views views) implements Troubles {
+    @Override
+    public List<Trouble> present() {
+        return views.current().absentNames().stream()
+                .limit(MOST)
+                .map(name -> new Trouble(
+                        "cluster",
+                        "node " + name + " has not been seen since this node started, so lists, reports and backups"
+                                + " do not include it",
+                        "after a restart, wait a minute. Otherwise, check that the node is running. If it is gone"
+                                + " permanently, run this command on this node: carrel forget " + name))
+                .toList();
+    }
+}
