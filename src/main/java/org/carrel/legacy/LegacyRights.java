@@ -26,9 +26,10 @@ final class LegacyRights {
     private LegacyRights() {}
 
     /// @param sawRevoked whether the sender's previous message showed the right as revoked. Only then is it certain
-    ///                   that the sender has granted it again, and has not just missed a revocation by this version.
+    ///                   that the sender has granted it again, and has not just missed a revocation.
     static Right imported(Right known, long revision, boolean inForce, boolean sawRevoked) {
-        Right merged = known.merged(new Right(inForce, Map.of(WRITER, COUNTERS_PER_REVISION * revision + (inForce ? 0 : 1))));
+        Right merged =
+                known.merged(new Right(inForce, Map.of(WRITER, COUNTERS_PER_REVISION * revision + (inForce ? 0 : 1))));
         return inForce && sawRevoked ? merged.grant() : merged;
     }
 
@@ -38,13 +39,14 @@ final class LegacyRights {
         names.addAll(inForce);
         Map<String, Right> members = new HashMap<>();
         for (String name : names)
-members.put(name, imported(known.get(name), revision, inForce.contains(name), !previous.contains(name)));
-        Right others = new Right(false, revision == 0 ? Map.of() : Map.of(WRITER, COUNTERS_PER_REVISION * revision - 1));
+            members.put(name, imported(known.get(name), revision, inForce.contains(name), !previous.contains(name)));
+        Right others =
+                new Right(false, revision == 0 ? Map.of() : Map.of(WRITER, COUNTERS_PER_REVISION * revision - 1));
         return known.merged(new Rights(members, others));
     }
 
     /// @param value must have the same `hashCode` on every node, as strings and records of strings do
-static <T> Latest<T> imported(Latest<T> known, long revision, T value) {
+    static <T> Latest<T> imported(Latest<T> known, long revision, T value) {
         // Two earlier nodes can give different values the same revision.
         return known.merged(new Latest<>(VALUES_PER_REVISION * revision, WRITER + value.hashCode(), value));
     }
@@ -53,12 +55,16 @@ static <T> Latest<T> imported(Latest<T> known, long revision, T value) {
     static long changes(Right right) {
         long changes = right.given() ? 1 : 0;
         for (Map.Entry<String, Long> each : right.revocations().entrySet())
-            changes += each.getKey().equals(WRITER) ? each.getValue() % COUNTERS_PER_REVISION == 2 ? 1 : 0 : each.getValue();
+            changes += each.getKey().equals(WRITER)
+                    ? each.getValue() % COUNTERS_PER_REVISION == 2 ? 1 : 0
+                    : each.getValue();
         return changes;
     }
 
     static long changes(Rights rights) {
-        return rights.members().values().stream().mapToLong(LegacyRights::changes).sum();
+        return rights.members().values().stream()
+                .mapToLong(LegacyRights::changes)
+                .sum();
     }
 
     static long changes(Latest<?> value) {

@@ -203,11 +203,11 @@ public final class Launchers implements AutoCloseable {
 
     public static Path authDirectory(Settings settings) {
         return StateDirectory.AUTH.in(settings);
-}
+    }
 
-public static Path storeDirectory(Settings settings) {
-return StateDirectory.STORE.in(settings);
-}
+    public static Path storeDirectory(Settings settings) {
+        return StateDirectory.STORE.in(settings);
+    }
 
     public static Path nodeDirectory(Settings settings) {
         return StateDirectory.NODE.in(settings);

@@ -26,8 +26,8 @@ enum StateDirectory {
     PUBLISHING("publishing"),
     /// The output and history of sessions that have ended.
     SESSION_LOGS("session-logs"),
-/// The replicated store.
-STORE("store");
+    /// The replicated store.
+    STORE("store");
 
     private final String directoryName;
 

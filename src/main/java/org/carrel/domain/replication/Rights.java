@@ -18,7 +18,8 @@ public record Rights(Map<String, Right> members, Right others) {
     }
 
     public static Rights of(Set<String> members) {
-        return new Rights(members.stream().collect(Collectors.toMap(member -> member, _ -> Right.GIVEN)), Right.NEVER_GIVEN);
+        return new Rights(
+                members.stream().collect(Collectors.toMap(member -> member, _ -> Right.GIVEN)), Right.NEVER_GIVEN);
     }
 
     public Set<String> inForce() {
@@ -38,12 +39,12 @@ public record Rights(Map<String, Right> members, Right others) {
 
     public Rights merged(Rights other) {
         Map<String, Right> both = new HashMap<>(members);
-both.putAll(other.members);
-both.replaceAll((member, _) -> get(member).merged(other.get(member)));
-return new Rights(both, others.merged(other.others));
-}
+        both.putAll(other.members);
+        both.replaceAll((member, _) -> get(member).merged(other.get(member)));
+        return new Rights(both, others.merged(other.others));
+    }
 
-public Right get(String member) {
-return members.getOrDefault(member, others);
-}
+    public Right get(String member) {
+        return members.getOrDefault(member, others);
+    }
 }

@@ -1,8 +1,8 @@
 package org.carrel.domain.replication;
-import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,13 +38,14 @@ class RightsTest {
     }
 
     @Test
-void a_revocation_of_all_other_members_reaches_members_that_only_another_node_knows() {
-Rights complete = new Rights(Map.of(), Right.NEVER_GIVEN.revoke("a")).set(Set.of("staff"), "a");
-assertThat(complete.merged(Rights.of(Set.of("admin", "staff"))).inForce()).containsExactly("staff");
-}
+    void a_revocation_of_all_other_members_reaches_members_that_only_another_node_knows() {
+        Rights complete = new Rights(Map.of(), Right.NEVER_GIVEN.revoke("a")).set(Set.of("staff"), "a");
+        assertThat(complete.merged(Rights.of(Set.of("admin", "staff"))).inForce())
+                .containsExactly("staff");
+    }
 
-@Test
-void sets_converge_in_any_order() {
+    @Test
+    void sets_converge_in_any_order() {
         MergeLaws.check(
                 Rights.NONE,
                 Rights::merged,
