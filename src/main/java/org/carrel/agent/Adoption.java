@@ -1,6 +1,7 @@
 package org.carrel.agent;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -93,8 +94,11 @@ final class Adoption {
     }
 
     private Adopted adopt(SessionRecord stored, Optional<Handle> scanned) {
-        SessionRecord record =
+        SessionRecord found =
                 stored.handle().isEmpty() && scanned.isPresent() ? stored.launched(scanned.get()) : stored;
+        // Earlier versions recorded only the owner's name.
+        SessionRecord record =
+                found.boundTo(agentParts.users().accountOf(found.key().owner()));
         SessionRuntime sessionRuntime = new SessionRuntime(
                 record, now, LastUseFile.read(agentParts.journal().directory(record.id())));
         agentParts.runtimes().put(record.id(), sessionRuntime);
@@ -107,8 +111,19 @@ final class Adoption {
                     record.key().app(),
                     record.key().owner(),
                     state.word());
-        Sharing sharing = SharingFile.read(agentParts.journal().directory(record.id()));
-        return new Adopted(record.in(state).shared(sharing), record.startTimeout());
+        return new Adopted(record.in(state).shared(sharing(record.id())), record.startTimeout());
+    }
+
+    private Sharing sharing(SessionId id) {
+        Path directory = agentParts.journal().directory(id);
+        Sharing stored = SharingFile.read(directory);
+        Sharing bound = stored.boundTo(agentParts.users()::accountOf);
+        try {
+            if (!bound.equals(stored)) SharingFile.write(directory, bound);
+        } catch (IOException e) {
+            log.warn("could not save the accounts of a session's participants session={} cause={}", id, e.toString());
+        }
+        return bound;
     }
 
     private SessionState state(SessionRecord record) {

@@ -55,6 +55,7 @@ import org.carrel.port.SessionExtras;
 import org.carrel.port.Sessions;
 import org.carrel.port.SharingAnswer;
 import org.carrel.port.Troubles;
+import org.carrel.port.UserStatuses;
 import org.carrel.port.View;
 import org.carrel.port.ViewBoard;
 import org.carrel.port.Views;
@@ -96,7 +97,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
             List<KindDriver> kinds,
             InstantSource time)
             throws IOException {
-        return open(settings, appCatalog, launchers, kinds, time, SessionExtras.NONE);
+        return open(settings, appCatalog, launchers, kinds, time, SessionExtras.NONE, UserStatuses.NONE);
     }
 
     /// @param outfit of new sessions
@@ -106,9 +107,10 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
             List<Launcher> launchers,
             List<KindDriver> kinds,
             InstantSource time,
-            SessionExtras sessionExtras)
+            SessionExtras sessionExtras,
+            UserStatuses users)
             throws IOException {
-        return open(settings, appCatalog, launchers, kinds, time, sessionExtras, AgentParts.Failpoint.NONE);
+        return open(settings, appCatalog, launchers, kinds, time, sessionExtras, users, AgentParts.Failpoint.NONE);
     }
 
     static Agent open(
@@ -118,13 +120,14 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
             List<KindDriver> kinds,
             InstantSource time,
             SessionExtras sessionExtras,
+            UserStatuses users,
             AgentParts.Failpoint failpoint)
             throws IOException {
         Files.createDirectories(settings.stateDirectory());
         Files.createDirectories(settings.runDirectory());
         FileChannel lock = lock(settings.stateDirectory());
         try {
-            return new Agent(settings, appCatalog, launchers, kinds, time, sessionExtras, failpoint, lock);
+            return new Agent(settings, appCatalog, launchers, kinds, time, sessionExtras, users, failpoint, lock);
         } catch (IOException | RuntimeException e) {
             lock.close();
             throw e;
@@ -138,6 +141,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
             List<KindDriver> kinds,
             InstantSource time,
             SessionExtras sessionExtras,
+            UserStatuses users,
             AgentParts.Failpoint failpoint,
             FileChannel lock)
             throws IOException {
@@ -163,6 +167,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
                 new ConcurrentHashMap<>(),
                 this::tell,
                 sessionExtras,
+                users,
                 failpoint);
         Instant now = time.instant();
         this.epoch = agentParts.journal().raiseEpoch(agentParts.disk()::failed);
@@ -175,11 +180,12 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         this.effectRunner = new EffectRunner(agentParts, board, appCatalog, usual, parentKeeper);
         this.authority = new Authority(start.next(), time, board, effectRunner::carryOut, state -> facts(state, now));
         this.guests = new GuestMonitor(agentParts);
-        this.sessionMonitor = new SessionMonitor(agentParts, board, appCatalog, authority, guests);
+        this.sessionSharing = new SessionSharing(agentParts, board, appCatalog, authority);
+        RightsMonitor rights = new RightsMonitor(users, board, appCatalog, authority, sessionSharing);
+        this.sessionMonitor = new SessionMonitor(agentParts, board, appCatalog, authority, guests, rights);
         this.drain = new NodeDrain(agentParts, board, authority);
         this.newSessions = new NewSessions(agentParts, board, appCatalog, authority, guests, sessionMonitor, warm);
-        this.sessionAccess = new SessionAccess(board, appCatalog, agentParts.runtimes(), agentParts.kinds(), time);
-        this.sessionSharing = new SessionSharing(agentParts, board, appCatalog, authority);
+        this.sessionAccess = new SessionAccess(agentParts, board, appCatalog, rights);
         authority.open(start.effects());
         this.rotation = new LogRotation(agentParts, board);
         sessionMonitor.open();

@@ -29,6 +29,7 @@ import org.carrel.kind.KindDriver.Secret;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.Launcher;
 import org.carrel.port.SessionExtras;
+import org.carrel.port.UserStatuses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +47,7 @@ record AgentParts(
         ConcurrentHashMap<SessionId, SessionRuntime> runtimes,
         Reports reports,
         SessionExtras outfit,
+        UserStatuses users,
         Failpoint failpoint) {
     private static final Logger log = LoggerFactory.getLogger(AgentParts.class);
     private static final SecureRandom RANDOM = new SecureRandom();

@@ -128,6 +128,11 @@ public final class AppSources implements AppCatalog, Troubles, AutoCloseable {
     }
 
     @Override
+    public Optional<App> definition(AppId id) {
+        return appCatalog.definition(id);
+    }
+
+    @Override
     public Optional<Entry> find(AppId id) {
         return appCatalog.find(id).map(this::here);
     }

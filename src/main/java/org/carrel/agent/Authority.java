@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.carrel.domain.node.NodeAnswer;
@@ -52,6 +53,7 @@ final class Authority implements AutoCloseable {
     private final Thread thread;
     private volatile Map<SessionId, Sample> samples = Map.of();
     private volatile boolean refresh;
+    private final AtomicBoolean rightsChanged = new AtomicBoolean();
     private volatile boolean closed;
     private NodeState state;
     private long version;
@@ -108,6 +110,12 @@ final class Authority implements AutoCloseable {
         refresh = true;
     }
 
+    /// Publishes a view with a new version, which makes gateways check their open connections again.
+    void rightsChanged() throws InterruptedException {
+        rightsChanged.set(true);
+        tell(new NodeEvent.Tick());
+    }
+
     @Override
     public void close() {
         closed = true;
@@ -134,7 +142,7 @@ final class Authority implements AutoCloseable {
             }
             NodeState before = state;
             for (Mail letter : batch) decide(letter, due);
-            if (isNews(before, state) || refresh) publish();
+            if (isNews(before, state) || refresh || rightsChanged.get()) publish();
             for (Due answer : due) answer.reply().complete(answer.answer());
             batch.clear();
             due.clear();
@@ -168,7 +176,8 @@ final class Authority implements AutoCloseable {
         SessionTable sessions = shown.table().withOnly(state.sessions());
         refresh = false; // before the facts are read: what comes later is shown by the next one
         NodeFacts node = facts.apply(state);
-        boolean news = shown == View.EMPTY
+        boolean news = rightsChanged.getAndSet(false)
+                || shown == View.EMPTY
                 || sessions != shown.table()
                 || shown.nodes().stream()
                         .anyMatch(other -> other.draining() != node.draining()

@@ -138,7 +138,12 @@ final class NewSessions {
             guests.expect(key.owner(), entry.get().app());
             App app = entry.get().app().chosen(reserve.selection());
             Optional<String> loaded = loaded(app);
-            return authority.ask(reserve.event(app, AgentParts.newId(), loaded, shared(app, loaded)));
+            return authority.ask(reserve.event(
+                    app,
+                    AgentParts.newId(),
+                    loaded,
+                    shared(app, loaded),
+                    agentParts.users().accountOf(key.owner())));
         }
         return Optional.of(liveOf(key)
                 .<NodeAnswer>map(NodeAnswer.Existing::new)
@@ -148,7 +153,14 @@ final class NewSessions {
     /// @param loaded as in `NodeEvent.Begin.warm`
     Begun begin(SessionKey key, App app, RequestId once, Optional<String> loaded) throws InterruptedException {
         guests.expect(key.owner(), app);
-        NodeEvent event = new NodeEvent.Begin(key, app, AgentParts.newId(), once.value(), loaded, shared(app, loaded));
+        NodeEvent event = new NodeEvent.Begin(
+                key,
+                app,
+                AgentParts.newId(),
+                once.value(),
+                loaded,
+                shared(app, loaded),
+                agentParts.users().accountOf(key.owner()));
         return authority.ask(event).map(NewSessions::begun).orElseGet(() -> new Begun.Impossible(BUSY));
     }
 

@@ -28,6 +28,7 @@ import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SignOn;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.http.Header;
 import org.carrel.kind.KindDriver.Probe;
@@ -93,6 +94,7 @@ final class RecordFormat {
         ObjectNode tree = JSON.createObjectNode();
         tree.put("id", record.id().value());
         tree.put("owner", record.key().owner().value());
+        record.account().ifPresent(account -> tree.put("account", account.value()));
         tree.put("app", record.key().app().value());
         tree.put("name", record.key().name());
         tree.put("kind", record.kind().value());
@@ -186,7 +188,8 @@ final class RecordFormat {
                 optional(tree, "warmSince", at -> Instant.parse(at.asText())),
                 optional(tree, "directory", JsonNode::asText),
                 new Selection(texts(tree.path("chosen"))),
-                gpus(tree.path("gpuNames")));
+                gpus(tree.path("gpuNames")),
+                optional(tree, "account", account -> new AccountId(account.asText())));
     }
 
     private static List<String> gpus(JsonNode array) {

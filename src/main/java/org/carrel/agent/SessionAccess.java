@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.carrel.domain.app.App;
+import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.app.FrontRules;
 import org.carrel.domain.app.Service;
 import org.carrel.domain.kind.KindId;
@@ -22,9 +22,8 @@ import org.carrel.domain.session.SessionState.Starting;
 import org.carrel.domain.session.Workload;
 import org.carrel.domain.sharing.Participant;
 import org.carrel.domain.sharing.ShareRole;
-import org.carrel.domain.user.Owner.Role;
+import org.carrel.domain.sharing.Sharing;
 import org.carrel.domain.user.Principal;
-import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.http.Header;
 import org.carrel.kind.KindDriver;
@@ -35,67 +34,53 @@ import org.carrel.port.AppCatalog;
 import org.carrel.port.Carrier;
 import org.carrel.port.Greeted;
 import org.carrel.port.Lease;
+import org.carrel.port.UserStatuses;
 import org.carrel.port.Views;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Lets a session's owner in, and whom they let in: administrators are none of them by themselves, since what a user
-/// does there is private. A service has no such owner; its app's audience is let in, and whoever isn't signed in where
-/// the app says so.
-/// Reads the present view; never waits.
+/// Admits traffic to this node's sessions, as `AccessPolicy.admits` decides.
 final class SessionAccess implements Admission {
     private static final Logger log = LoggerFactory.getLogger(SessionAccess.class);
 
     private final Views views;
     private final AppCatalog appCatalog;
+    private final RightsMonitor rights;
+    private final UserStatuses users;
     private final Map<SessionId, SessionRuntime> sessionRuntimes;
     private final Map<KindId, KindDriver> kinds;
     private final InstantSource time;
 
-    /// @param runtimes seen as they change
-    SessionAccess(
-            Views views,
-            AppCatalog appCatalog,
-            Map<SessionId, SessionRuntime> sessionRuntimes,
-            Map<KindId, KindDriver> kinds,
-            InstantSource time) {
+    SessionAccess(AgentParts agentParts, Views views, AppCatalog appCatalog, RightsMonitor rights) {
         this.views = views;
         this.appCatalog = appCatalog;
-        this.sessionRuntimes = sessionRuntimes;
-        this.kinds = kinds;
-        this.time = time;
+        this.rights = rights;
+        this.users = agentParts.users();
+        this.sessionRuntimes = agentParts.runtimes();
+        this.kinds = agentParts.kinds();
+        this.time = agentParts.time();
     }
 
     @Override
     public Verdict admit(AccessRequest accessRequest) {
         return views.current()
                 .session(accessRequest.session())
-                .filter(session -> mayEnter(session, accessRequest.by()))
+                .map(this::withoutExpiredGuests)
+                .filter(session ->
+                        AccessPolicy.admits(accessRequest.by(), session, appCatalog.definition(session.app()), users))
                 .filter(session -> understands(session, accessRequest.kind()))
                 .map(session -> open(session, accessRequest.by()))
                 .orElseGet(Verdict.Absent::new);
     }
 
-    private boolean mayEnter(Session session, Principal by) {
-        if (session.owner().equals(by.user()) || participant(session, by).isPresent()) return true;
-        if (!session.owner().is(Role.SERVICE)) return false;
-        Optional<App> app = appCatalog.find(session.app()).map(AppCatalog.Entry::app);
-        Optional<Service> service = app.flatMap(App::service);
-        if (service.isEmpty()) return false;
-        if (service.get().anonymous()) return true;
-        return by.user() instanceof UserId
-                && by.may(Scope.USE)
-                && app.get().audience().includes(by);
+    private Session withoutExpiredGuests(Session session) {
+        Sharing sharing = session.sharing().at(time.instant());
+        return sharing == session.sharing() ? session : session.shared(sharing);
     }
 
-    private Optional<Participant> participant(Session session, Principal by) {
-        return session.sharing()
-                .participant(by.user())
-                .filter(it -> time.instant().isBefore(it.until()));
-    }
-
-    private Optional<ShareRole> role(Session session, Principal by) {
-        return participant(session, by).map(Participant::role);
+    private static Optional<ShareRole> role(Session session, Principal by) {
+        return session.sharing().participant(by.user()).map(Participant::role);
     }
 
     private boolean understands(Session session, AccessRequest.Traffic traffic) {
@@ -151,6 +136,9 @@ final class SessionAccess implements Admission {
                 .orElse(FrontRules.DEFAULT_CONNECTIONS);
     }
 
+    /// The access decision for one state of a session and one `RightsMonitor.version`.
+    private record Checked(Session session, long version, boolean allowed) {}
+
     private final class DeskLease implements Lease {
         private final SessionId id;
         private final Principal by;
@@ -160,6 +148,7 @@ final class SessionAccess implements Admission {
         private final SessionRuntime sessionRuntime;
         private final AtomicInteger open = new AtomicInteger();
         private final AtomicBoolean closed = new AtomicBoolean();
+        private volatile @Nullable Checked checked;
 
         DeskLease(SessionId id, Principal by, Optional<ShareRole> role, SessionRuntime sessionRuntime) {
             this.id = id;
@@ -184,12 +173,21 @@ final class SessionAccess implements Admission {
 
         @Override
         public boolean stillAllowed() {
-            return !closed.get()
-                    && views.current()
-                            .session(id)
-                            .filter(session -> mayEnter(session, by) && session.state() instanceof Ready)
-                            .filter(session -> role(session, by).equals(role))
-                            .isPresent();
+            Session session = views.current().sessions().get(id);
+            if (closed.get() || session == null) return false;
+            if (role.isPresent()) session = withoutExpiredGuests(session);
+            // This runs for every request, so the policy is asked again only after something has changed.
+            long version = rights.version();
+            Checked last = checked;
+            if (last == null || last.session() != session || last.version() != version)
+                checked = last = new Checked(session, version, isAllowed(session));
+            return last.allowed();
+        }
+
+        private boolean isAllowed(Session session) {
+            return session.state() instanceof Ready
+                    && role(session, by).equals(role)
+                    && AccessPolicy.admits(by, session, appCatalog.definition(session.app()), users);
         }
 
         @Override

@@ -57,6 +57,7 @@ final class SessionMonitor implements AutoCloseable {
     private final AppCatalog appCatalog;
     private final Authority authority;
     private final GuestMonitor guests;
+    private final RightsMonitor rights;
     private final NodeGauge gauge = new NodeGauge();
     private final Map<SessionId, UsageHistory> histories = new HashMap<>();
     private final ExecutorService questions = Executors.newVirtualThreadPerTaskExecutor();
@@ -65,7 +66,13 @@ final class SessionMonitor implements AutoCloseable {
     private volatile NodeGauge.Reading reading;
 
     SessionMonitor(
-            AgentParts agentParts, Views views, AppCatalog appCatalog, Authority authority, GuestMonitor guests) {
+            AgentParts agentParts,
+            Views views,
+            AppCatalog appCatalog,
+            Authority authority,
+            GuestMonitor guests,
+            RightsMonitor rights) {
+        this.rights = rights;
         this.agentParts = agentParts;
         this.views = views;
         this.appCatalog = appCatalog;
@@ -127,6 +134,7 @@ final class SessionMonitor implements AutoCloseable {
     }
 
     private void look() throws InterruptedException {
+        rights.check();
         for (Session session : List.copyOf(views.current().sessions().values())) {
             if (!session.state().isLive()) continue;
             if (session.state() instanceof Ready(var workload)) lookAt(session, workload);

@@ -17,6 +17,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SignOn;
 import org.carrel.domain.sharing.Sharing;
+import org.carrel.domain.user.AccountId;
 import org.carrel.http.Header;
 import org.carrel.kind.KindDriver.Probe;
 import org.carrel.kind.KindDriver.Secret;
@@ -34,7 +35,7 @@ import org.carrel.kind.KindDriver.Served;
 /// @param endedAt      when it was known to be gone
 /// @param warmSince    when it was begun, where it waited for its user and has one now; `since` is then when that was
 /// @param directory    its app's, as it was when it began
-/// @param chosen       as in `Session`, and `gpus`
+/// @param chosen       as in `Session`, `gpus` and `account`
 record SessionRecord(
         SessionId id,
         SessionKey key,
@@ -56,7 +57,8 @@ record SessionRecord(
         Optional<Instant> warmSince,
         Optional<String> directory,
         Selection chosen,
-        List<String> gpus) {
+        List<String> gpus,
+        Optional<AccountId> account) {
     SessionRecord {
         gpus = List.copyOf(gpus);
         inject = List.copyOf(inject);
@@ -78,15 +80,20 @@ record SessionRecord(
         return with(handle, readyAt, Optional.of(how), Optional.of(at));
     }
 
+    /// Records the owner's account, unless the record already has one.
+    SessionRecord boundTo(Optional<AccountId> owner) {
+        return account.isPresent() || owner.isEmpty() ? this : with(handle, readyAt, end, endedAt, owner);
+    }
+
     /// A warm one has its user.
-    SessionRecord claimed(SessionKey by, Instant at) {
+    SessionRecord claimed(Session by) {
         return new SessionRecord(
                 id,
-                by,
+                by.key(),
                 kind,
                 demand,
                 node,
-                at,
+                by.since(),
                 endpoint,
                 secret,
                 inject,
@@ -101,7 +108,8 @@ record SessionRecord(
                 Optional.of(since),
                 directory,
                 chosen,
-                gpus);
+                gpus,
+                by.account());
     }
 
     /// Of a seat in this one, from `claimed` on its user's.
@@ -128,7 +136,8 @@ record SessionRecord(
                 Optional.empty(),
                 directory,
                 chosen,
-                gpus);
+                gpus,
+                account);
     }
 
     /// When its workload was begun.
@@ -142,6 +151,15 @@ record SessionRecord(
 
     private SessionRecord with(
             Optional<Handle> nextHandle, Optional<Instant> ready, Optional<End> nextEnd, Optional<Instant> ended) {
+        return with(nextHandle, ready, nextEnd, ended, account);
+    }
+
+    private SessionRecord with(
+            Optional<Handle> nextHandle,
+            Optional<Instant> ready,
+            Optional<End> nextEnd,
+            Optional<Instant> ended,
+            Optional<AccountId> owner) {
         return new SessionRecord(
                 id,
                 key,
@@ -163,10 +181,11 @@ record SessionRecord(
                 warmSince,
                 directory,
                 chosen,
-                gpus);
+                gpus,
+                owner);
     }
 
     Session in(org.carrel.domain.session.SessionState state) {
-        return new Session(id, key, kind, demand, node, since, state, Sharing.NONE, chosen, gpus);
+        return new Session(id, key, kind, demand, node, since, state, Sharing.NONE, chosen, gpus, account);
     }
 }

@@ -3,6 +3,8 @@ package org.carrel.agent;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import org.carrel.domain.access.AccessPolicy;
+import org.carrel.domain.app.App;
 import org.carrel.domain.app.SharingRules;
 import org.carrel.domain.node.NodeAnswer;
 import org.carrel.domain.node.NodeEvent;
@@ -42,21 +44,35 @@ final class SessionSharing {
     SharingAnswer change(SessionId id, UserId by, SharingChange wanted) throws InterruptedException {
         Optional<Session> session = views.current().session(id);
         if (session.isEmpty()) return new Refused("the session no longer exists");
-        SharingRules rules = appCatalog
-                .find(session.get().app())
-                .map(entry -> entry.app().audience().sharing())
-                .orElse(SharingRules.USUAL);
-        Optional<String> obstacle = obstacle(session.get(), wanted, rules);
+        Optional<App> app = appCatalog.definition(session.get().app());
+        SharingRules rules = app.map(it -> it.audience().sharing()).orElse(SharingRules.USUAL);
+        Optional<String> obstacle =
+                denial(session.get(), app, by, wanted).or(() -> obstacle(session.get(), wanted, rules));
         if (obstacle.isPresent()) return new Refused(obstacle.get());
         SharingChange change = wanted instanceof SharingChange.Ask(var role, var _)
                 ? new SharingChange.Ask(role, rules.administrators())
                 : wanted;
-        Optional<NodeAnswer> answer = authority.ask(new NodeEvent.Share(id, by, change));
+        Optional<NodeAnswer> answer =
+                authority.ask(new NodeEvent.Share(id, by, agentParts.users().accountOf(by), change));
         if (answer.isPresent() && answer.get() instanceof NodeAnswer.Impossible(var why)) return new Refused(why);
         if (answer.isEmpty() || !(answer.get() instanceof NodeAnswer.Now(var now)) || now.isEmpty())
             return new Refused("the request timed out because this server is busy; try again in a moment");
         write(id);
         return new SharingAnswer.Done(now.get());
+    }
+
+    /// Taking access away is always allowed.
+    private Optional<String> denial(Session session, Optional<App> app, UserId by, SharingChange wanted) {
+        boolean grantsAccess = switch (wanted) {
+            case SharingChange.Offer _, SharingChange.Join _, SharingChange.Ask _ -> true;
+            case SharingChange.Answer answer -> answer.yes();
+            case SharingChange.Dismiss _, SharingChange.Withdraw _, SharingChange.EndAll _ -> false;
+        };
+        if (grantsAccess && !AccessPolicy.ownerHasAccess(session, app, agentParts.users()))
+            return Optional.of("this session cannot be shared, because its owner no longer has access to the app");
+        if (wanted instanceof SharingChange.Join && !AccessPolicy.mayJoinByLink(by, app, agentParts.users()))
+            return Optional.of(SharingAnswer.NOT_IN_AUDIENCE);
+        return Optional.empty();
     }
 
     private Optional<String> obstacle(Session session, SharingChange wanted, SharingRules rules) {

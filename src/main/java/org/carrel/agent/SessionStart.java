@@ -260,7 +260,7 @@ final class SessionStart {
         LastUseFile.JUST_NOW.write(agentParts.journal().directory(id), runtime.noted(LastUseFile.JUST_NOW));
         try {
             agentParts.failpoint().at("before claim");
-            runtime.change(known -> known.claimed(session.key(), session.since()), agentParts.journal()::write);
+            runtime.change(known -> known.claimed(session), agentParts.journal()::write);
             agentParts.disk().works();
             agentParts.failpoint().at("after claim");
         } catch (ClosedByInterruptException e) {
@@ -485,7 +485,8 @@ final class SessionStart {
                 Optional.empty(),
                 app.directory(),
                 session.chosen(),
-                session.gpus());
+                session.gpus(),
+                session.account());
     }
 
     /// A visitor comes once, whose a warm session will be nobody knows, and a shared one is many's: nothing that one

@@ -146,6 +146,11 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
     }
 
     @Override
+    public Optional<App> definition(AppId id) {
+        return Optional.ofNullable(state.byId().get(id));
+    }
+
+    @Override
     public Optional<Entry> find(AppId id) {
         return Optional.ofNullable(state.byId().get(id)).map(app -> new Entry(app, obstacle(app)));
     }

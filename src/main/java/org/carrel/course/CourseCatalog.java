@@ -55,6 +55,11 @@ public final class CourseCatalog implements AppCatalog {
     }
 
     @Override
+    public Optional<App> definition(AppId id) {
+        return ofSettings.definition(id);
+    }
+
+    @Override
     public Optional<Entry> find(AppId id) {
         return ofSettings.find(id).map(this::prepared);
     }

@@ -22,6 +22,7 @@ import org.carrel.domain.user.Principal;
 import org.carrel.door.Reach;
 import org.carrel.port.Admission;
 import org.carrel.port.Caller;
+import org.carrel.port.UserStatuses;
 import org.carrel.port.Views;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +43,7 @@ final class Front implements AutoCloseable {
     private final Channel listener;
     private final AccessCache admitted;
     private final Views views;
+    private final UserStatuses users;
     private final Set<FrontConnection> all = ConcurrentHashMap.newKeySet();
     private final Map<InetAddress, Integer> byClient = new ConcurrentHashMap<>();
     /// of the present settings
@@ -60,6 +62,7 @@ final class Front implements AutoCloseable {
             FrontCounts counts,
             Views views,
             Admission admission,
+            UserStatuses users,
             EventLoopGroup group,
             boolean epoll,
             Function<Channel, Reach> reaches)
@@ -70,6 +73,7 @@ final class Front implements AutoCloseable {
         this.counts = counts;
         this.reaches = reaches;
         this.views = views;
+        this.users = users;
         this.admitted = new AccessCache(app, admission);
         this.balancer = new ConnectionBalancer(app, rules, views, admitted, counts);
         listener = FrontPorts.listen(group, epoll, address, this::welcome);
@@ -114,7 +118,7 @@ final class Front implements AutoCloseable {
 
     /// Whether an authenticated user may connect from any address.
     boolean admits(Principal by) {
-        return AccessPolicy.mayUseFront(by, audience);
+        return AccessPolicy.mayUseFront(by, audience, users);
     }
 
     /// Somebody who may; whichever way the bytes come.

@@ -47,6 +47,7 @@ import org.carrel.port.Cadence;
 import org.carrel.port.ClientLogins;
 import org.carrel.port.Connections;
 import org.carrel.port.Connections.AtFront;
+import org.carrel.port.UserStatuses;
 import org.carrel.port.Views;
 import org.carrel.trust.ServerKey;
 import org.carrel.trust.Trust;
@@ -84,7 +85,7 @@ public final class Fronts implements Tunnels, AutoCloseable {
 
     /// What lets in who isn't trusted by address.
     /// @param certificate the public listener's, the one of the moment; empty: there is none
-    public record Locks(ClientLogins logins, Optional<Supplier<ServerKey>> certificate) {}
+    public record Locks(ClientLogins logins, UserStatuses users, Optional<Supplier<ServerKey>> certificate) {}
 
     /// What there is once a first front is wanted.
     private record Loops(EventLoopGroup group, boolean epoll) {}
@@ -259,6 +260,7 @@ public final class Fronts implements Tunnels, AutoCloseable {
                         counts(wanted.app()),
                         views,
                         admission,
+                        locks.users(),
                         with.group(),
                         with.epoll(),
                         this::reach));

@@ -49,6 +49,10 @@ final class HeldLease implements UpstreamConnection.Owner {
         return !over && !isStale() && open.lease().stillAllowed();
     }
 
+    boolean isRevoked() {
+        return uses > 0 && !open.lease().stillAllowed();
+    }
+
     private boolean isStale() {
         return staleAt.isPresent() && System.nanoTime() - staleAt.getAsLong() >= 0;
     }

@@ -10,6 +10,7 @@ import org.carrel.port.SocketOwner;
 final class Leases {
     private final Loop loop;
     private final Map<LeaseKey, HeldLease> held = new HashMap<>();
+    private boolean revoked;
 
     Leases(Loop loop) {
         this.loop = loop;
@@ -20,6 +21,7 @@ final class Leases {
         HeldLease found = held.get(key);
         if (found == null) return Optional.empty();
         if (found.isStillAllowed()) return Optional.of(found);
+        revoked |= found.isRevoked();
         forget(found);
         return Optional.empty();
     }
@@ -45,9 +47,17 @@ final class Leases {
     void tick(long now, boolean recheck) {
         held.values().removeIf(lease -> {
             if (lease.tick(now, recheck)) return false;
+            revoked |= lease.isRevoked();
             lease.end();
             return true;
         });
+    }
+
+    /// Whether a lease that is in use was revoked since the last call. Another node can do that without a new view.
+    boolean takeRevoked() {
+        boolean any = revoked;
+        revoked = false;
+        return any;
     }
 
     void endAll() {

@@ -148,7 +148,7 @@ final class WebSocketRelay extends ByteRelay {
     public void recheck() {
         if (over) return;
         if (!held.isStillProved()) dismiss("you have signed out, or the token was revoked");
-        else if (!lease.stillAllowed()) dismiss("the session has ended");
+        else if (!lease.stillAllowed()) dismiss("the session has ended, or you no longer have access");
     }
 
     private void dismiss(String why) {

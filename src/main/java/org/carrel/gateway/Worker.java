@@ -51,7 +51,7 @@ final class Worker {
     private void tick() {
         long now = System.nanoTime();
         loop.now = now;
-        boolean recheck = isRecheckDue(now);
+        boolean recheck = isRecheckDue(now) | leases.takeRevoked();
         clients.each(connection -> {
             connection.tick(now);
             if (recheck) connection.recheck();

@@ -13,6 +13,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.carrel.api.Json;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Selection;
@@ -26,9 +27,11 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.domain.sharing.Sharing;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.file.AtomicFile;
+import org.carrel.port.UserStatuses;
 import org.carrel.port.View;
 import org.carrel.port.ViewFollower;
 import org.carrel.port.Views;
@@ -46,6 +49,7 @@ public final class SessionHistory implements AutoCloseable {
     private static final int LINE_MOST = 300;
 
     private final Path file;
+    private final UserStatuses users;
     private final InstantSource time;
     /// by the time of their end, the oldest first; guarded by this
     private final Map<SessionId, Session> past = new LinkedHashMap<>();
@@ -55,7 +59,8 @@ public final class SessionHistory implements AutoCloseable {
 
     /// @param views of this node
     /// @param file  in a directory that is there
-    public SessionHistory(Views views, Path file, InstantSource time) {
+    public SessionHistory(Views views, Path file, UserStatuses users, InstantSource time) {
+        this.users = users;
         this.file = file;
         this.time = time;
         this.views = new ViewFollower("session-history", views, this::note);
@@ -121,7 +126,8 @@ public final class SessionHistory implements AutoCloseable {
         try {
             Session session = Json.readAnswer(line.getBytes(StandardCharsets.UTF_8), Line.class)
                     .session();
-            past.putIfAbsent(session.id(), session);
+            // Earlier versions recorded only the name. The file is rewritten with the accounts after it was read.
+            past.putIfAbsent(session.id(), session.boundTo(users.accountOf(session.owner())));
         } catch (IOException | IllegalArgumentException broken) {
             log.warn("ignored an invalid line in the session history cause=\"{}\"", broken.toString());
         }
@@ -160,7 +166,8 @@ public final class SessionHistory implements AutoCloseable {
             Instant since,
             Instant ended,
             EndParts end,
-            @Nullable Map<String, String> choices) {
+            @Nullable Map<String, String> choices,
+            @Nullable String account) {
         static Line of(Session past) {
             Ended ended = (Ended) past.state();
             EndParts end = EndParts.of(ended.end());
@@ -180,7 +187,8 @@ public final class SessionHistory implements AutoCloseable {
                             cut(end.text()),
                             end.status(),
                             last.stream().map(Line::cut).toList()),
-                    past.chosen().options());
+                    past.chosen().options(),
+                    past.account().map(AccountId::value).orElse(null));
         }
 
         private static String cut(String text) {
@@ -198,7 +206,8 @@ public final class SessionHistory implements AutoCloseable {
                     new Ended(end.end(), ended),
                     Sharing.NONE,
                     choices == null ? Selection.NONE : new Selection(choices),
-                    List.of());
+                    List.of(),
+                    Optional.ofNullable(account).map(AccountId::new));
         }
     }
 }

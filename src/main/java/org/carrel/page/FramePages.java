@@ -120,7 +120,7 @@ final class FramePages {
     private Answer begin(Request request, App app, Principal who) throws InterruptedException {
         RequestHead head = request.head();
         SessionKey key = new SessionKey(who.user(), app.id(), SessionKey.DEFAULT_NAME);
-        Optional<Session> live = means.views().current().live(key);
+        Optional<Session> live = means.live(key);
         if (live.isPresent())
             return means.isUnreachable(live.get().id())
                     ? button(head, app, ExpectedRefusals.everyday(head, 503), "hindered")
@@ -171,7 +171,7 @@ final class FramePages {
         Optional<App> app = session.flatMap(it -> means.embedded(it.app().value()));
         if (app.isEmpty() || request.parameters().containsKey("service")) return window(head, "/", "/web");
         Optional<Principal> owner = user(head, app.get())
-                .filter(who -> who.user().equals(session.orElseThrow().owner()));
+                .filter(who -> AccessPolicy.owns(who.user(), session.orElseThrow(), means.users()));
         return owner.isPresent()
                 ? handOver.promise(request, owner.get())
                 : PageWriter.redirect(302, APP + app.get().id());

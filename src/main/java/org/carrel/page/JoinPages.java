@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.app.SharingRules;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -48,6 +49,7 @@ final class JoinPages {
         if (theirs.isPresent()) return PageWriter.redirect(302, means.addressOf(theirs.get(), request.head()));
         if (link.isEmpty())
             return over(request, "This share link is no longer valid. Ask the person who sent it for a new link.");
+        if (!mayJoinByLink(who.person(), session.get())) return over(request, sentence(SharingAnswer.NOT_IN_AUDIENCE));
         return page(request, who, session.get(), code, Optional.of(link.get()));
     }
 
@@ -109,6 +111,8 @@ final class JoinPages {
                 code.isPresent() ? running(code.get().session()) : sessionFor(who, form.field("session"));
         if (session.isEmpty()) return over(request, "The session has ended.");
         if (means.roles(session.get(), request.head()).isEmpty()) return over(request, EXPOSED);
+        if (code.isPresent() && !mayJoinByLink(user, session.get()))
+            return over(request, sentence(SharingAnswer.NOT_IN_AUDIENCE));
         SharingChange change = code.<SharingChange>map(it -> new SharingChange.Join(it.digest()))
                 .orElseGet(() ->
                         new SharingChange.Ask(ShareRole.of(form.field("role")).orElse(ShareRole.VIEW), false));
@@ -119,6 +123,11 @@ final class JoinPages {
                 PageWriter.redirect(303, means.addressOf(now, request.head()));
             case SharingAnswer.Done(var now) -> PageWriter.redirect(303, "/join?session=" + now.id());
         };
+    }
+
+    /// The session's node decides this too, but it may not know the user's groups.
+    private boolean mayJoinByLink(UserId user, Session session) {
+        return AccessPolicy.mayJoinByLink(user, means.appOf(session), means.users());
     }
 
     private Answer over(Request request, String why) {

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.carrel.api.Me;
 import org.carrel.auth.Auth;
 import org.carrel.auth.ProviderSignIn;
+import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.kind.KindId;
@@ -41,6 +42,7 @@ import org.carrel.port.Machines;
 import org.carrel.port.Pools;
 import org.carrel.port.Sessions;
 import org.carrel.port.Starts;
+import org.carrel.port.UserStatuses;
 import org.carrel.port.View;
 import org.carrel.port.Views;
 import org.carrel.rest.Problems;
@@ -56,6 +58,7 @@ record PageContext(
         History history,
         AppCatalog catalogue,
         Auth auth,
+        UserStatuses users,
         ProviderSignIn providers,
         HandOverCodes codes,
         Machines machines,
@@ -107,7 +110,16 @@ record PageContext(
 
     /// A live or lately ended session of this very user. Others' sessions are as absent as those that never were.
     Optional<Session> own(SessionId id, Principal who) {
-        return views.current().session(id).filter(it -> it.owner().equals(who.user()));
+        return views.current().session(id).filter(it -> AccessPolicy.owns(who.user(), it, users));
+    }
+
+    /// The live session that the key's owner has under this key.
+    Optional<Session> live(SessionKey key) {
+        return views.current().live(key).filter(it -> AccessPolicy.owns(key.owner(), it, users));
+    }
+
+    Optional<App> appOf(Session session) {
+        return catalogue.definition(session.app());
     }
 
     /// What was at an address of this very user that leads to nothing any more.
@@ -117,7 +129,7 @@ record PageContext(
         Optional<Principal> who = request.principal();
         if (who.isEmpty() || !Navigation.wantsPage(request.head())) return Optional.empty();
         return history.find(id)
-                .filter(it -> it.owner().equals(who.get().user()))
+                .filter(it -> AccessPolicy.owns(who.get().user(), it, users))
                 .flatMap(session -> session.state() instanceof SessionState.Ended(var end, var _)
                         ? Optional.of(ended(request, session, end, portal, web))
                         : Optional.empty());
@@ -142,7 +154,8 @@ record PageContext(
         return own(id, who)
                 .or(() -> views.current()
                         .session(id)
-                        .filter(it -> it.sharing().participant(who.user()).isPresent()));
+                        .filter(it -> it.sharing().participant(who.user()).isPresent())
+                        .filter(it -> AccessPolicy.admits(who, it, appOf(it), users)));
     }
 
     /// What others may do in a session of this kind, by their words. To look without changing anything needs pages

@@ -37,6 +37,7 @@ import org.carrel.port.Pools;
 import org.carrel.port.Publishing;
 import org.carrel.port.Sessions;
 import org.carrel.port.Starts;
+import org.carrel.port.UserStatuses;
 import org.carrel.port.Views;
 import org.carrel.rest.Problems;
 import org.carrel.rest.SharingDesk;
@@ -85,6 +86,7 @@ public final class PortalPages implements Pages {
             Publishing publishing,
             Auth auth,
             Users users,
+            UserStatuses statuses,
             ProviderSignIn providers,
             HandOverCodes codes,
             Machines machines,
@@ -112,6 +114,7 @@ public final class PortalPages implements Pages {
                 parts.history(),
                 parts.catalogue(),
                 parts.auth(),
+                parts.statuses(),
                 parts.providers(),
                 parts.codes(),
                 parts.machines(),

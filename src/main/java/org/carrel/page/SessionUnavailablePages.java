@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.route.Destination;
 import org.carrel.domain.route.Origin;
@@ -139,6 +140,15 @@ final class SessionUnavailablePages {
 
     /// Somebody's bookmark may be of a session that ended last week.
     private Answer absent(Request request, Destination.InSession place) throws InterruptedException {
+        Optional<Session> own = request.principal().flatMap(who -> means.own(place.id(), who));
+        if (own.isPresent() && !AccessPolicy.ownerHasAccess(own.get(), means.appOf(own.get()), means.users()))
+            return say(
+                    request,
+                    place,
+                    403,
+                    "no-access",
+                    "You no longer have access to this app",
+                    "Your files were not deleted. Ask an administrator or the app's owners for access.");
         Optional<Answer.Whole> past = means.past(request, place.id(), base(request, place), web(place));
         return past.isPresent()
                 ? past.get()

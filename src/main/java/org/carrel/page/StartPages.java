@@ -60,7 +60,7 @@ final class StartPages {
         Optional<Wanted> wanted = wanted(request, who);
         if (wanted.isEmpty()) return means.absent(request);
         View view = means.views().current();
-        Optional<Session> live = view.live(wanted.get().key());
+        Optional<Session> live = means.live(wanted.get().key());
         // a link from elsewhere may lead to somebody's session, but not to a place in it that only its sender knows
         boolean ask =
                 !Navigation.mayStart(request.head()) || request.parameters().containsKey(DeepLink.ASK);

@@ -32,6 +32,12 @@ public interface AppCatalog {
         return entries().stream().filter(entry -> entry.app().id().equals(id)).findFirst();
     }
 
+    /// The app as it is configured or published. Unlike `find`, this never waits for the app's files, so access checks
+    /// use it.
+    default Optional<App> definition(AppId id) {
+        return find(id).map(Entry::app);
+    }
+
     /// What this very session would begin with on this machine: of a published app its name may mean another version.
     default Optional<Entry> find(SessionKey key) {
         return find(key.app());

@@ -183,6 +183,11 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
     }
 
     @Override
+    public Optional<App> definition(AppId id) {
+        return parts.ofSettings().definition(id).or(() -> find(id).map(Entry::app));
+    }
+
+    @Override
     public Optional<Entry> find(AppId id) {
         return parts.ofSettings()
                 .find(id)

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
@@ -18,10 +19,11 @@ import org.carrel.http.Header;
 import org.carrel.port.AccessRequest;
 import org.carrel.port.Admission;
 import org.carrel.port.Carrier;
+import org.carrel.port.UserStatuses;
 import org.carrel.port.View;
 
 /// The gate to any session of the cluster: this node's agent decides about its own, for all others the agent that owns
-/// them, through its door. Nothing is decided here. Who wants to a node that is just being started anew waits for it.
+/// them, through its door.  Who wants to a node that is just being started anew waits for it.
 public final class ClusterAdmission implements Admission, AutoCloseable {
     /// longer than a handshake may take, so that it is known whether anybody was there
     private static final Duration PATIENCE = Duration.ofSeconds(6);
@@ -29,10 +31,12 @@ public final class ClusterAdmission implements Admission, AutoCloseable {
     private final Admission here;
     private final Neighbours neighbours;
     private final PeerCalls calls;
+    private final UserStatuses users;
     private final LeaseReports reports;
 
-    public ClusterAdmission(Admission here, Neighbours neighbours, PeerCalls calls) {
+    public ClusterAdmission(Admission here, Neighbours neighbours, PeerCalls calls, UserStatuses users) {
         this.here = here;
+        this.users = users;
         this.neighbours = neighbours;
         this.calls = calls;
         this.reports = new LeaseReports(calls);
@@ -43,11 +47,21 @@ public final class ClusterAdmission implements Admission, AutoCloseable {
         Verdict own = here.admit(accessRequest);
         if (!(own instanceof Verdict.Absent)) return own;
         Optional<SocketAddress> door = neighbours.holding(accessRequest.session());
-        if (door.isEmpty()) return own;
+        if (door.isEmpty() || isOfFormerAccount(accessRequest)) return own;
         // whoever waits for the answer of a dead machine waits for seconds, each time
         if (neighbours.isOutOfReach(accessRequest.session(), door.get()) && !calls.isStarting(door.get()))
             return new Verdict.Unreachable("the session's server is unreachable");
         return ask(door.get(), accessRequest);
+    }
+
+    /// The session's node receives only the requester's name, and it may not know yet that the name was given away.
+    private boolean isOfFormerAccount(AccessRequest accessRequest) {
+        return neighbours
+                .current()
+                .session(accessRequest.session())
+                .filter(session ->
+                        AccessPolicy.isOfFormerAccount(accessRequest.by().user(), session, users))
+                .isPresent();
     }
 
     private Verdict ask(SocketAddress door, AccessRequest accessRequest) throws InterruptedException {

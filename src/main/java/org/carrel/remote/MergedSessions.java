@@ -5,12 +5,17 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.sharing.Participant;
+import org.carrel.domain.sharing.Sharing;
+import org.carrel.domain.user.UserId;
 import org.carrel.port.HashTrie;
 import org.carrel.port.Sample;
 import org.carrel.port.SessionTable;
+import org.carrel.port.UserStatuses;
 import org.carrel.port.View;
 
 /// The sessions and samples of this node and of all others as one, kept up at the cost of what changes. One thread at a
@@ -23,11 +28,16 @@ final class MergedSessions {
     /// have two doors, of which one has fallen silent: so the door that told last comes first.
     private final Map<SessionId, List<SocketAddress>> holders = new HashMap<>();
 
+    private final UserStatuses users;
     private View own = View.EMPTY;
     private SessionTable sessions = SessionTable.EMPTY;
     private HashTrie<SessionId, Sample> samples = HashTrie.empty();
 
     private record Told(Map<SessionId, Session> sessions, Map<SessionId, Sample> samples) {}
+
+    MergedSessions(UserStatuses users) {
+        this.users = users;
+    }
 
     SessionTable sessions() {
         return sessions;
@@ -72,7 +82,20 @@ final class MergedSessions {
                 session = told.sessions.get(id);
                 sample = told.samples.get(id);
             }
-        sessions = session == null ? sessions.without(id) : sessions.with(session);
+        sessions = session == null ? sessions.without(id) : sessions.with(bound(session));
         samples = sample == null ? samples.without(id) : samples.with(id, sample);
+    }
+
+    /// Nodes of earlier versions send only names. The owner and the guests keep the accounts that had their names when
+    /// this node first saw them.
+    private Session bound(Session session) {
+        if (session.account().isPresent() || !(session.owner() instanceof UserId)) return session;
+        Optional<Session> before = Optional.ofNullable(sessions.get(session.id()));
+        Sharing earlier = before.map(Session::sharing).orElse(Sharing.NONE);
+        return session.boundTo(before.flatMap(Session::account).or(() -> users.accountOf(session.owner())))
+                .shared(session.sharing()
+                        .boundTo(guest -> earlier.participant(guest)
+                                .flatMap(Participant::account)
+                                .or(() -> users.accountOf(guest))));
     }
 }

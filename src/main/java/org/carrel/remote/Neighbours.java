@@ -23,6 +23,7 @@ import org.carrel.port.HashTrie;
 import org.carrel.port.OtherNode;
 import org.carrel.port.Peers;
 import org.carrel.port.Sample;
+import org.carrel.port.UserStatuses;
 import org.carrel.port.View;
 import org.carrel.port.ViewBoard;
 import org.carrel.port.Views;
@@ -55,7 +56,7 @@ public final class Neighbours implements Views, AutoCloseable {
     private final InstantSource time;
     private final ViewBoard board = new ViewBoard();
     private final Map<SessionId, Learned> learned = new HashMap<>();
-    private final MergedSessions merged = new MergedSessions();
+    private final MergedSessions merged;
     private final Semaphore news = new Semaphore(0);
     private final Thread follower;
     private final Thread publisher;
@@ -86,7 +87,14 @@ public final class Neighbours implements Views, AutoCloseable {
     private record Merged(View own, Map<SocketAddress, Neighbour> others, View view) {}
 
     public Neighbours(
-            NodeId me, Views own, ScheduledExecutorService lookout, Peers peers, PeerCalls calls, InstantSource time) {
+            NodeId me,
+            Views own,
+            ScheduledExecutorService lookout,
+            Peers peers,
+            PeerCalls calls,
+            UserStatuses users,
+            InstantSource time) {
+        this.merged = new MergedSessions(users);
         this.time = time;
         this.me = me;
         this.own = own;

@@ -31,6 +31,7 @@ import org.carrel.domain.session.SessionState.Reserved;
 import org.carrel.domain.session.SessionState.Starting;
 import org.carrel.domain.session.Workload;
 import org.carrel.domain.sharing.Sharing;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.port.SharingWords;
 import org.carrel.remote.Words.EndWords;
@@ -89,7 +90,8 @@ final class Wire {
                 session.sharing().equals(Sharing.NONE) ? null : SharingWords.of(session.sharing()),
                 orNull(session.demand().gpus()),
                 session.gpus().isEmpty() ? null : session.gpus(),
-                words(session.chosen()));
+                words(session.chosen()),
+                session.account().map(AccountId::value).orElse(null));
     }
 
     static Session session(SessionWords words) {
@@ -103,7 +105,8 @@ final class Wire {
                 state(words),
                 sharing(words.sharing()),
                 selection(words.choices()),
-                Optional.ofNullable(words.gpuNames()).orElse(List.of()));
+                Optional.ofNullable(words.gpuNames()).orElse(List.of()),
+                Optional.ofNullable(words.account()).map(AccountId::new));
     }
 
     /// What a newer node says of it and isn't understood here lets nobody in.

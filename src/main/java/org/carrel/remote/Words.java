@@ -476,7 +476,8 @@ final class Words {
             @Nullable SharingWords sharing,
             @Nullable Integer gpus,
             @Nullable List<String> gpuNames,
-            @Nullable Map<String, String> choices) {
+            @Nullable Map<String, String> choices,
+            @Nullable String account) {
         SessionWords {
             Wire.must(id, "id");
             Wire.must(key, "key");

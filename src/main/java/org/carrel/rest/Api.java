@@ -48,6 +48,7 @@ import org.carrel.port.ShutOuts;
 import org.carrel.port.Starts;
 import org.carrel.port.Troubles;
 import org.carrel.port.UsageReports;
+import org.carrel.port.UserStatuses;
 import org.carrel.port.Views;
 import org.carrel.rest.Router.Found;
 import org.slf4j.Logger;
@@ -63,6 +64,7 @@ public final class Api implements Handler {
 
     private final Router router;
     private final CsrfCheck csrf;
+    private final UserStatuses users;
     private final FreshProof freshProof;
 
     /// @param at         each machine of the cluster
@@ -106,6 +108,7 @@ public final class Api implements Handler {
             Identities identities,
             Predicate<UserId> people,
             Users users,
+            UserStatuses statuses,
             Audit audit,
             Troubles troubles,
             Notices notices,
@@ -116,6 +119,7 @@ public final class Api implements Handler {
 
     public Api(Parts parts) {
         csrf = parts.csrf();
+        users = parts.statuses();
         freshProof = new FreshProof(parts.passwords(), parts.confirmations(), csrf);
         SessionMapper folding = new SessionMapper(parts.addresses(), parts.rules(), parts.local(), parts.catalogue());
         History history = new History(parts.views(), parts.at());
@@ -232,7 +236,7 @@ public final class Api implements Handler {
             if (objection.isPresent())
                 throw new Refusal(Problems.named(request.head(), 403, "not-meant", objection.get()));
         }
-        ApiCall call = new ApiCall(request, request.principal(), names);
+        ApiCall call = new ApiCall(request, request.principal(), names, users);
         checkAccept(route, call);
         checkParameters(route, call);
         if (needsPassword) call = call.by(reauthenticated(route.access(), call));

@@ -7,15 +7,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.carrel.api.Json;
+import org.carrel.domain.access.AccessPolicy;
+import org.carrel.domain.session.Session;
 import org.carrel.domain.user.Principal;
 import org.carrel.http.Answer;
 import org.carrel.http.Request;
 import org.carrel.http.RequestHead;
+import org.carrel.port.UserStatuses;
 
 /// One request on its way through a route, already allowed to call it.
 /// @param who   who asks; empty only for operations that anyone may call
 /// @param names what stands for the names in the path
-record ApiCall(Request request, Optional<Principal> who, Map<String, String> names) {
+record ApiCall(Request request, Optional<Principal> who, Map<String, String> names, UserStatuses users) {
     RequestHead head() {
         return request.head();
     }
@@ -24,9 +27,17 @@ record ApiCall(Request request, Optional<Principal> who, Map<String, String> nam
         return who.orElseThrow(); // the router lets nobody else in
     }
 
+    boolean owns(Session session) {
+        return AccessPolicy.owns(asker().user(), session, users);
+    }
+
+    boolean mayManage(Session session) {
+        return AccessPolicy.mayManage(asker(), session, users);
+    }
+
     /// the same, asked by whom it was proved to be
     ApiCall by(Principal proven) {
-        return new ApiCall(request, Optional.of(proven), names);
+        return new ApiCall(request, Optional.of(proven), names, users);
     }
 
     String name(String key) {

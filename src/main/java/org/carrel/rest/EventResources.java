@@ -84,7 +84,8 @@ final class EventResources {
         PortalAddress portal = folding.portalOf(apiCall.request());
         return eventStreams.open(apiCall, asker -> {
             boolean everybodys = all && asker.isAdmin();
-            PortalChanges changes = new PortalChanges(folding, nodes, notices, new Viewer(asker, portal), everybodys);
+            PortalChanges changes =
+                    new PortalChanges(folding, nodes, notices, new Viewer(asker, portal), everybodys, apiCall.users());
             Feed<View> followed = asker.isAdmin() ? views.follow() : views.follow(asker.user());
             return new ChangeFeed(new NoticedViews(followed, notices), changes::in, _ -> false);
         });

@@ -77,6 +77,7 @@ final class HistoryResources {
                 200,
                 new HistoryInfo(
                         found.sessions().stream()
+                                .filter(session -> seesOthers(apiCall) || apiCall.owns(session))
                                 .map(session -> mapper.fold(session, view, mapper.viewerOf(apiCall)))
                                 .toList(),
                         found.silent().stream().map(NodeName::value).toList()));
@@ -86,13 +87,15 @@ final class HistoryResources {
     private Optional<Owner> owner(ApiCall apiCall) {
         Owner asker = apiCall.asker().user();
         Optional<Owner> wanted = apiCall.value("user", Owner::parse);
-        boolean isTheirs =
-                apiCall.asker().isAdmin() || AppResources.isManaged(apiCall, apiCall.parameter("app"), catalogue);
-        if (!isTheirs) {
+        if (!seesOthers(apiCall)) {
             if (wanted.filter(user -> !user.equals(asker)).isPresent())
                 throw apiCall.refuse(403, "user: only administrators can view the sessions of other users");
             return Optional.of(asker);
         }
         return wanted.isPresent() || apiCall.flag("all") ? wanted : Optional.of(asker);
+    }
+
+    private boolean seesOthers(ApiCall apiCall) {
+        return apiCall.asker().isAdmin() || AppResources.isManaged(apiCall, apiCall.parameter("app"), catalogue);
     }
 }

@@ -7,12 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.carrel.api.SessionGone;
+import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.http.Answer.Event;
 import org.carrel.port.HashTrie;
 import org.carrel.port.Notices;
+import org.carrel.port.UserStatuses;
 import org.carrel.port.View;
 import org.carrel.rest.SessionMapper.Viewer;
 
@@ -24,13 +26,21 @@ final class PortalChanges {
     private final Notices notices;
     private final Viewer viewer;
     private final boolean everybodys;
+    private final UserStatuses users;
     private final Map<SessionId, Event> sessionsTold = new HashMap<>();
     private List<NodeEvents.Shown> nodesTold = List.of();
     private Event noticesTold = new Event("notices", "");
     private View before = View.EMPTY;
 
     /// @param everybodys else the viewer's own sessions
-    PortalChanges(SessionMapper folding, NodeEvents nodes, Notices notices, Viewer viewer, boolean everybodys) {
+    PortalChanges(
+            SessionMapper folding,
+            NodeEvents nodes,
+            Notices notices,
+            Viewer viewer,
+            boolean everybodys,
+            UserStatuses users) {
+        this.users = users;
         this.folding = folding;
         this.nodes = nodes;
         this.notices = notices;
@@ -45,7 +55,7 @@ final class PortalChanges {
         Map<SessionId, Session> shown = shownOf(view);
         for (SessionId id : touched(view)) {
             Session session = shown.get(id);
-            if (session != null) {
+            if (session != null && (everybodys || AccessPolicy.owns(viewer.who().user(), session, users))) {
                 Event event = EventStreams.event("session", folding.fold(session, view, viewer));
                 if (!event.equals(sessionsTold.put(id, event))) news.add(event);
             } else if (sessionsTold.remove(id) != null)

@@ -169,16 +169,12 @@ final class SessionResources {
         return Optional.of(id)
                 .filter(SessionId::isWellFormed)
                 .flatMap(text -> views.current().session(new SessionId(text)))
-                .filter(session -> isVisible(session, apiCall))
+                .filter(apiCall::mayManage)
                 .orElseThrow(() -> absent(apiCall));
     }
 
     private static Refusal absent(ApiCall apiCall) {
         return apiCall.refuse(404, "session not found; see " + ApiWords.SESSIONS + " for your sessions");
-    }
-
-    private static boolean isVisible(Session session, ApiCall apiCall) {
-        return session.owner().equals(apiCall.asker().user()) || apiCall.asker().isAdmin();
     }
 
     private Answer list(ApiCall apiCall) {
@@ -191,8 +187,7 @@ final class SessionResources {
         boolean everybodys = isTheirs && (apiCall.flag("all") || owner.isPresent());
         View view = views.current();
         List<SessionInfo> found = view.sessions().values().stream()
-                .filter(session ->
-                        everybodys || session.owner().equals(apiCall.asker().user()))
+                .filter(session -> everybodys || apiCall.owns(session))
                 .filter(session -> owner.isEmpty() || session.owner().value().equals(owner.get()))
                 .filter(session -> app.isEmpty() || session.app().value().equals(app.get()))
                 .filter(session -> state.isEmpty() || session.state().word().equals(state.get()))
@@ -212,8 +207,8 @@ final class SessionResources {
         SessionKey key = key(wanted.app(), wanted.name(), apiCall, appCatalog);
         SessionRequest request = wanted(key, wanted, apiCall);
         View view = views.current();
-        Optional<Session> silent =
-                view.live(key).filter(it -> view.silentSince(it).isPresent());
+        Optional<Session> silent = view.live(key)
+                .filter(it -> apiCall.owns(it) && view.silentSince(it).isPresent());
         if (silent.isPresent() && !request.elsewhere() && !request.waits())
             return UnreachableSessions.toReturn(apiCall.head(), silent.get(), view);
         Begun begun = starts.start(request);
@@ -351,7 +346,7 @@ final class SessionResources {
                 .flatMap(id -> views.current().session(new SessionId(id)));
         Optional<Session> past = present.isPresent() ? Optional.empty() : pastLogs.find(apiCall.name("id"));
         Session session = readable(present.or(() -> past).orElseThrow(() -> absent(apiCall)), apiCall);
-        if (!session.owner().equals(apiCall.asker().user())) audit.note(entry(What.LOG_READ, session, apiCall));
+        if (!apiCall.owns(session)) audit.note(entry(What.LOG_READ, session, apiCall));
         List<String> printed = past.isPresent() ? pastLogs.last(session, lines) : sessions.log(session.id(), lines);
         for (String line : printed) text.append(line).append('\n');
         // what a program printed is never HTML, whatever it looks like
@@ -363,7 +358,7 @@ final class SessionResources {
     private Session readable(Session session, ApiCall apiCall) {
         Optional<LogReaders> readers = appCatalog.logReaders(session);
         if (readers.filter(it -> it.include(apiCall.asker())).isPresent()) return session;
-        if (!isVisible(session, apiCall)) throw absent(apiCall);
+        if (!apiCall.mayManage(session)) throw absent(apiCall);
         if (readers.isEmpty()) return session;
         List<String> owners = readers.get().names();
         throw apiCall.refuse(

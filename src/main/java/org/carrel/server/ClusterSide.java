@@ -55,6 +55,7 @@ import org.carrel.port.SharedCourses;
 import org.carrel.port.SharedNotice;
 import org.carrel.port.SharedUsers;
 import org.carrel.port.ShutOuts;
+import org.carrel.port.UserStatuses;
 import org.carrel.port.Views;
 import org.carrel.remote.ClusterAdmission;
 import org.carrel.remote.ClusterCodes;
@@ -153,6 +154,7 @@ final class ClusterSide implements AutoCloseable {
             Agent agent,
             Node here,
             Auth auth,
+            UserStatuses statuses,
             ReplicatedStore store,
             LegacyBridge legacy,
             SharedUsers users,
@@ -170,6 +172,7 @@ final class ClusterSide implements AutoCloseable {
                         agent,
                         here,
                         auth,
+                        statuses,
                         store,
                         legacy,
                         users,
@@ -208,6 +211,7 @@ final class ClusterSide implements AutoCloseable {
             Agent agent,
             Node here,
             Auth auth,
+            UserStatuses statuses,
             ReplicatedStore store,
             LegacyBridge legacy,
             SharedUsers users,
@@ -232,7 +236,7 @@ final class ClusterSide implements AutoCloseable {
                     Membership.remembered(Launchers.membershipDirectory(settings)),
                     wide);
             Peers asGateway = () -> isGateway(trust) ? doors.doors() : List.of();
-            Neighbours neighbours = open(new Neighbours(trust.node(), wide, lookout, asGateway, calls, time));
+            Neighbours neighbours = open(new Neighbours(trust.node(), wide, lookout, asGateway, calls, statuses, time));
             NodeServer server = open(new NodeServer(new NodeServer.Parts(
                     trust,
                     me,
@@ -278,7 +282,7 @@ final class ClusterSide implements AutoCloseable {
             othersAnswer = () -> neighbours.doors().stream().anyMatch(at -> !(at instanceof DoorUrl));
             views = neighbours;
             sessions = new ClusterSessions(agent, neighbours, others);
-            ClusterAdmission gate = open(new ClusterAdmission(agent, neighbours, calls));
+            ClusterAdmission gate = open(new ClusterAdmission(agent, neighbours, calls, statuses));
             admission = gate;
             carrying = Optional.of(new Carrying(calls, door, gate));
             codes = new ClusterCodes(agent, auth.codes(), neighbours, calls);

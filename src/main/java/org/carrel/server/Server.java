@@ -20,6 +20,7 @@ import org.carrel.agent.ChildKeeper;
 import org.carrel.agent.EndedLogs;
 import org.carrel.agent.SteadyClock;
 import org.carrel.api.ProgramVersion;
+import org.carrel.auth.Account;
 import org.carrel.auth.Auth;
 import org.carrel.auth.OidcProviders;
 import org.carrel.auth.PasswordProvider;
@@ -52,6 +53,7 @@ import org.carrel.config.SettingsReport;
 import org.carrel.course.CourseBook;
 import org.carrel.course.CourseCatalog;
 import org.carrel.course.Courses;
+import org.carrel.domain.access.UserStatus;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.user.ProviderId;
@@ -77,6 +79,7 @@ import org.carrel.page.AuthFaces;
 import org.carrel.page.ElsewhereRule;
 import org.carrel.page.PortalPages;
 import org.carrel.page.PortalSettings;
+import org.carrel.placement.AccountStarts;
 import org.carrel.placement.NodeAnswers;
 import org.carrel.placement.Placements;
 import org.carrel.port.Accounts;
@@ -90,6 +93,7 @@ import org.carrel.port.SessionExtras;
 import org.carrel.port.Starts;
 import org.carrel.port.Troubles;
 import org.carrel.port.UsageReports;
+import org.carrel.port.UserStatuses;
 import org.carrel.publish.OwnPublishDesk;
 import org.carrel.rest.Api;
 import org.carrel.rest.NodeMapper;
@@ -131,6 +135,7 @@ public final class Server implements AutoCloseable {
     private final UserRegister register;
     /// of the file first, then of the register
     private final UserDirectory users;
+    private final UserStatuses statuses;
     private final ProviderEnrolments enrolments;
     private final Auth auth;
     private final Users administered;
@@ -197,6 +202,7 @@ public final class Server implements AutoCloseable {
             usersFile = open(UsersFile.open(settings.usersFile()));
             register = open(UserRegister.open(Launchers.authDirectory(settings), time));
             users = usersFile.or(register);
+            statuses = new UserStatuses(accounts, this::statusOf, users::version);
             enrolments = new ProviderEnrolments(
                     register,
                     usersFile,
@@ -260,13 +266,14 @@ public final class Server implements AutoCloseable {
                     plugIns.kinds(),
                     time,
                     tokenProviders.beside(
-                            settings.faces().shinyProxy() ? new SessionOutfit(users::groupsOf) : SessionExtras.NONE)));
+                            settings.faces().shinyProxy() ? new SessionOutfit(users::groupsOf) : SessionExtras.NONE),
+                    statuses));
             sources.spare(agent::directories);
             metrics = open(new Metrics(agent));
             open(new SessionTally(agent, metrics, time));
             open(new SessionEntries(agent, audit, time));
             EndedLogs endedLogs = open(new EndedLogs(agent, agent::log, settingsMapping.endedLogs(), time));
-            SessionHistory history = open(new SessionHistory(agent, Launchers.historyFile(settings), time));
+            SessionHistory history = open(new SessionHistory(agent, Launchers.historyFile(settings), statuses, time));
             metrics.counter("carrel.audit.entries", "Entries written to the audit log", Map.of(), audit::written);
             metrics.counter(
                     "carrel.audit.lost",
@@ -301,8 +308,8 @@ public final class Server implements AutoCloseable {
                     .findFirst();
             forDoor.ifPresent(forGateway::remove);
             cluster = open(ClusterSide.open(
-                    trust, settings, forDoor, agent, here, auth, store, legacy, register, notices, courses, metrics,
-                    audit, time));
+                    trust, settings, forDoor, agent, here, auth, statuses, store, legacy, register, notices, courses,
+                    metrics, audit, time));
             placing.count(cluster.views, catalogue);
             publishing = published.serve(agent, cluster, audit);
             otherUsersFiles = new OtherUsersFiles(cluster.views, cluster.nodes, time);
@@ -323,7 +330,10 @@ public final class Server implements AutoCloseable {
             backups = open(new BackupSide(settings, configuration.path(), catalogue, launcher.homes(), ledger));
             here.serves(backups.own());
             placements = open(placements());
-            starts = new CountingStarts(placements, metrics);
+            starts = new CountingStarts(
+                    new AccountStarts(
+                            placements, cluster.sessions, cluster.views, statuses, AccountStarts.DEFAULT_TIMEOUT),
+                    metrics);
 
             if (settings.faces().maat().isPresent())
                 open(MaatPort.open(settings.faces().maat().get(), () -> fixed, launcher.watch(time), metrics, time));
@@ -369,6 +379,13 @@ public final class Server implements AutoCloseable {
         return otherUsersFiles.of(name);
     }
 
+    /// The directory leaves out disabled users, but the register still has them.
+    private UserStatus statusOf(UserId name) {
+        Optional<Account> account = users.find(name);
+        if (account.isPresent()) return new UserStatus.Active(account.get().groups());
+        return register.user(name).isPresent() ? new UserStatus.Disabled() : new UserStatus.Unknown();
+    }
+
     /// of the moment
     private Addresses addresses() {
         return fixed.with(catalogue.services());
@@ -409,7 +426,7 @@ public final class Server implements AutoCloseable {
                 cluster.admission,
                 cluster.gates,
                 cluster.trust(),
-                new Fronts.Locks(auth.identities(), certificate.map(it -> it::pair)),
+                new Fronts.Locks(auth.identities(), statuses, certificate.map(it -> it::pair)),
                 (app, counts) -> FrontGauges.bind(metrics, app, counts));
         fronts.open();
         here.serves(fronts, children);
@@ -463,6 +480,7 @@ public final class Server implements AutoCloseable {
                 auth.identities(),
                 user -> users.find(user).isPresent(),
                 administered,
+                statuses,
                 audit,
                 new NodeTroubles(
                         catalogue,
@@ -519,6 +537,7 @@ public final class Server implements AutoCloseable {
                 publishing,
                 auth,
                 administered,
+                statuses,
                 providers,
                 cluster.codes,
                 machines,

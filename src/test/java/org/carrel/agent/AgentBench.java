@@ -41,6 +41,7 @@ import org.carrel.port.AppCatalog;
 import org.carrel.port.Begun;
 import org.carrel.port.SessionExtras;
 import org.carrel.port.View;
+import org.carrel.support.FakeUsers;
 
 /// A fake machine, a catalogue of fake apps, and agents opened on them one after the other. Time runs, and can be
 /// pushed.
@@ -53,6 +54,7 @@ public final class AgentBench implements AutoCloseable {
     final Path run;
     final FakeMachine machine;
     final FakeKind kind = new FakeKind();
+    public final FakeUsers users = new FakeUsers();
     final Map<AppId, AppCatalog.Entry> apps = new ConcurrentHashMap<>();
     final AtomicReference<Duration> pushed = new AtomicReference<>(Duration.ZERO);
     final InstantSource time = () -> Instant.now().plus(pushed.get());
@@ -133,7 +135,8 @@ public final class AgentBench implements AutoCloseable {
                 2,
                 "none",
                 Map.of());
-        return Agent.open(settings, new Apps(), List.of(machine), List.of(kind), time, outfit, failpoint);
+        return Agent.open(
+                settings, new Apps(), List.of(machine), List.of(kind), time, outfit, users.statuses, failpoint);
     }
 
     /// Every user is in one group, of the same name.

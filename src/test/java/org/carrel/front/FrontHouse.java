@@ -28,6 +28,7 @@ import org.carrel.http.Request;
 import org.carrel.port.Admission.Hindrance;
 import org.carrel.port.Audit;
 import org.carrel.port.Pages;
+import org.carrel.support.FakeUsers;
 import org.carrel.support.PemFiles;
 
 /// Real Rserves behind a front and the public listener, with users who have tokens.
@@ -35,6 +36,7 @@ final class FrontHouse implements AutoCloseable {
     static final UserId BEN = new UserId("ben");
 
     final RserveBench bench;
+    final FakeUsers users = new FakeUsers();
     final Auth auth;
     final Gateway gateway;
     final PemFiles files;
@@ -51,7 +53,8 @@ final class FrontHouse implements AutoCloseable {
                 Audit.NONE);
         files = PemFiles.make(state, "portal");
         certificate = ListenerCertificate.open(files.certificate(), files.key(), InstantSource.system());
-        bench = new RserveBench(state, 1, rules, new Fronts.Locks(auth.identities(), Optional.of(certificate::pair)));
+        bench = new RserveBench(
+                state, 1, rules, new Fronts.Locks(auth.identities(), users.statuses, Optional.of(certificate::pair)));
         Addresses addresses = new Addresses(Set.of("localhost", "127.0.0.1"), Optional.empty());
         gateway = Gateway.listen(
                 GatewaySettings.on(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))

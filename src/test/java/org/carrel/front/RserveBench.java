@@ -34,6 +34,7 @@ import org.carrel.launch.process.Directories;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.port.AppCatalog;
 import org.carrel.port.ClientLogins;
+import org.carrel.port.UserStatuses;
 import org.carrel.support.Await;
 import org.carrel.support.FreePort;
 
@@ -56,7 +57,7 @@ final class RserveBench implements AutoCloseable {
 
     /// @param perNode Rserves
     RserveBench(Path state, int perNode, FrontRules rules) throws Exception {
-        this(state, perNode, rules, new Fronts.Locks(new NoLogins(), Optional.empty()));
+        this(state, perNode, rules, new Fronts.Locks(new NoLogins(), UserStatuses.NONE, Optional.empty()));
     }
 
     private static final class NoLogins implements ClientLogins {
@@ -115,7 +116,7 @@ final class RserveBench implements AutoCloseable {
                 agent,
                 connectionLimiters,
                 Optional.empty(),
-                new Fronts.Locks(new NoLogins(), Optional.empty()),
+                new Fronts.Locks(new NoLogins(), UserStatuses.NONE, Optional.empty()),
                 (id, counts) -> {});
         other.open();
         others.add(other);
@@ -132,7 +133,7 @@ final class RserveBench implements AutoCloseable {
                         List.of(),
                         Map.of(),
                         new Resources(100, 2L << 30),
-                        new Audience(Set.of(ADA), Set.of()),
+                        new Audience(Set.of(ADA), Set.of("analysts")),
                         IdlePolicy.NEVER,
                         Duration.ofSeconds(60))
                 .as(new Service(List.of(), false, List.of(), false, perNode, Optional.of(rules)));

@@ -119,6 +119,19 @@ class TunnelTest {
     }
 
     @Test
+    void losing_the_group_ends_what_it_had_opened() throws Exception {
+        house.users.setGroups("ben", "analysts");
+        try (Qap program =
+                Qap.connect(tunnel(far("engine", house.token(FrontHouse.BEN, Scope.USE), Optional.empty())))) {
+            assertThat(program.number("1 + 1")).isEqualTo(2);
+            house.users.setGroups("ben");
+            assertThat(program.isAtEnd()).isTrue();
+        } finally {
+            house.users.setGroups("ben");
+        }
+    }
+
+    @Test
     void the_same_rules_hold_as_on_the_port() throws Exception {
         InetSocketAddress port = tunnel(far("engine", house.token(RserveBench.ADA, Scope.USE), Optional.empty()));
         try (Qap program = Qap.connect(port)) {

@@ -112,6 +112,19 @@ class RevocationTest {
     }
 
     @Test
+    void a_lease_that_another_node_revokes_closes_its_websockets_without_a_new_view() throws Exception {
+        try (Backend backend = new Backend(new EchoSocket())) {
+            stage.with(ADAS, "ada", backend).with(BENS, "ben", backend);
+            try (RawClient adas = webSocket(ADAS, "ada");
+                    RawClient bens = webSocket(BENS, "ben")) {
+                stage.end(ADAS);
+                assertPolicyClose(adas);
+                assertEchoes(bens);
+            }
+        }
+    }
+
+    @Test
     void a_sign_out_cuts_a_splice_of_raw_bytes() throws Exception {
         Backend.Script tcp = (request, in, out) -> {
             out.write("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n"

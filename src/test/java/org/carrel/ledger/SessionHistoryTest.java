@@ -22,16 +22,19 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.sharing.Sharing;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.domain.user.UserId;
 import org.carrel.port.View;
 import org.carrel.port.ViewBoard;
 import org.carrel.support.Await;
+import org.carrel.support.FakeUsers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SessionHistoryTest {
+    private final FakeUsers users = new FakeUsers();
     private static final Instant BEGAN = Instant.parse("2026-12-01T08:00:00Z");
     private static final HistoryQuery ALL = query(Optional.empty());
 
@@ -44,7 +47,7 @@ class SessionHistoryTest {
     private long version;
 
     private SessionHistory history() {
-        return new SessionHistory(views, directory.resolve("history.jsonl"), () -> now);
+        return new SessionHistory(views, directory.resolve("history.jsonl"), users.statuses, () -> now);
     }
 
     private static HistoryQuery query(Optional<Owner> owner) {
@@ -101,6 +104,21 @@ class SessionHistoryTest {
             assertThat(history.find(ALL)).hasSize(1);
             now = now.plus(SessionHistory.KEPT).plusSeconds(1);
             assertThat(history.find(ALL)).isEmpty();
+        }
+    }
+
+    @Test
+    void an_entry_without_an_account_is_bound_once_and_keeps_that_account() throws Exception {
+        try (SessionHistory history = history()) {
+            end("a", new UserId("ada"), new End.Stopped("ada"));
+            Await.until("it is recorded", () -> !history.find(ALL).isEmpty());
+        }
+        views.publish(new View(++version, Map.of(), Map.of(), List.of()));
+        for (int start = 0; start < 2; start++) {
+            try (SessionHistory history = history()) {
+                assertThat(history.find(ALL).getFirst().account()).contains(new AccountId("ada~0"));
+            }
+            users.replace("ada");
         }
     }
 }

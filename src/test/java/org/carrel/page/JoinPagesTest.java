@@ -7,14 +7,24 @@ import static org.carrel.page.PageHouse.text;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.carrel.api.ApiWords;
+import org.carrel.domain.app.Audience;
+import org.carrel.domain.app.Launching;
+import org.carrel.domain.app.Published;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.route.Destination;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.user.UserId;
 import org.carrel.http.Answer;
+import org.carrel.port.Admission.Verdict;
 import org.carrel.port.ShareCode;
+import org.carrel.support.FakeAgent;
 import org.carrel.support.Members;
 import org.carrel.support.TestRequest;
 import org.junit.jupiter.api.AfterEach;
@@ -52,6 +62,43 @@ class JoinPagesTest {
     @AfterEach
     void close() throws IOException {
         house.close();
+    }
+
+    @Test
+    void a_link_to_a_published_app_is_refused_to_a_user_outside_its_audience() {
+        String code = link("{\"role\":\"work\"}");
+        Audience onlyAda = new Audience(Set.of(new UserId("ada")), Set.of());
+        Launching published = Launching.ORDINARY.of(new Published("guid", "r1", Map.of()));
+        house.agent.redefine(
+                FakeAgent.app(session.app().value(), "Tides", onlyAda).launched(published));
+        for (Answer.Whole refusal : List.of(ben.visit("/join?code=" + code), join("code=" + code))) {
+            assertThat(refusal.status()).isEqualTo(410);
+            assertThat(text(refusal)).contains("You do not have access to this app");
+        }
+    }
+
+    @Test
+    void an_owner_who_lost_the_app_is_told_so() throws Exception {
+        house.agent.redefine(
+                FakeAgent.app(session.app().value(), "Tides", new Audience(Set.of(new UserId("ben")), Set.of())));
+        Answer.Whole page = (Answer.Whole) house.pages.instead(
+                at("GET", "/").navigation().as("ada"),
+                new Destination.InSession(session.id(), "", true),
+                new Verdict.Absent());
+        assertThat(page.status()).isEqualTo(403);
+        assertThat(text(page)).contains("You no longer have access to this app");
+    }
+
+    @Test
+    void a_namesake_of_the_owner_or_of_a_guest_gets_nothing_from_the_toolbar() {
+        join("code=" + link("{\"role\":\"work\"}"));
+        ben.visit("http://" + origin + "/");
+        assertThat(ben.send(at("GET", "/.carrel/state").fetch()).status()).isEqualTo(200);
+        house.agent.users.replace("ben");
+        assertThat(ben.send(at("GET", "/.carrel/state").fetch()).status()).isEqualTo(404);
+        house.agent.users.replace("ada");
+        assertThat(ada.send(at("GET", "/.carrel/state").fetch()).status()).isEqualTo(404);
+        assertThat(ada.visit("/wait/" + session.id()).status()).isEqualTo(404);
     }
 
     @Test

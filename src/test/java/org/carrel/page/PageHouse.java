@@ -141,6 +141,7 @@ final class PageHouse implements AutoCloseable {
                 new FakePublishing(),
                 auth,
                 registered.users,
+                agent.users.statuses,
                 auth.signInAt(List.of(provider), clock),
                 auth.codes(),
                 (machine, user) -> machines.isOf(machine, user),

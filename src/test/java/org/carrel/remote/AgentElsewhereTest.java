@@ -29,9 +29,11 @@ import org.carrel.port.AccessRequest.Traffic;
 import org.carrel.port.Admission.Verdict;
 import org.carrel.port.Node;
 import org.carrel.port.Sessions;
+import org.carrel.port.UserStatuses;
 import org.carrel.support.Await;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FakeNode;
+import org.carrel.support.FakeUsers;
 import org.carrel.support.SessionsContract;
 import org.carrel.trust.Trust;
 import org.junit.jupiter.api.AfterEach;
@@ -46,6 +48,7 @@ class AgentElsewhereTest extends SessionsContract {
     private final FakeAgent mine = new FakeAgent(0);
     private AgentBench bench;
     private Agent agent;
+    private final FakeUsers usersAtGateway = new FakeUsers();
     private PeerLab lab;
     private Neighbours neighbours;
     private Node node;
@@ -67,10 +70,17 @@ class AgentElsewhereTest extends SessionsContract {
                 lab.server(owner, agent, new Asked(), agent, lab.auth(owner, _ -> Optional.empty())));
         PeerCalls calls = lab.keep(new PeerCalls(gateway));
         neighbours = lab.keep(new Neighbours(
-                gateway.node(), mine, lab.lookout(), () -> List.of(door.address()), calls, InstantSource.system()));
+                gateway.node(),
+                mine,
+                lab.lookout(),
+                () -> List.of(door.address()),
+                calls,
+                UserStatuses.NONE,
+                InstantSource.system()));
         node = new RemoteNode(calls, neighbours, door.address());
         sessions = new ClusterSessions(mine, neighbours, new RemoteNodes(calls, neighbours, mine));
-        admission = lab.keep(new ClusterAdmission(_ -> new Verdict.Absent(), neighbours, calls));
+        admission =
+                lab.keep(new ClusterAdmission(_ -> new Verdict.Absent(), neighbours, calls, usersAtGateway.statuses));
         Await.until("the neighbour answers", () -> neighbours.doors().contains(door.address()));
     }
 
@@ -129,5 +139,14 @@ class AgentElsewhereTest extends SessionsContract {
         Principal ada = new Principal(ADA, Set.of(), Set.of(Scope.USE));
         Await.until("it is ready", () -> admitted(id, ada) instanceof Verdict.Open);
         assertThat(admitted(id, BEN)).isEqualTo(new Verdict.Absent());
+    }
+
+    @Test
+    void a_gateway_refuses_a_namesake_before_the_sessions_node_knows_of_the_removal() throws Exception {
+        SessionId id = begun();
+        Principal ada = new Principal(ADA, Set.of(), Set.of(Scope.USE));
+        Await.until("it is ready", () -> admitted(id, ada) instanceof Verdict.Open);
+        usersAtGateway.replace("ada");
+        assertThat(admitted(id, ada)).isEqualTo(new Verdict.Absent());
     }
 }

@@ -12,16 +12,19 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.user.AccountId;
 import org.carrel.port.Sample;
+import org.carrel.port.UserStatuses;
 import org.carrel.port.View;
+import org.carrel.support.FakeUsers;
 import org.junit.jupiter.api.Test;
 
 class MergedSessionsTest {
     private static final SocketAddress N2 = InetSocketAddress.createUnresolved("n2", 1);
     private static final SocketAddress N3 = InetSocketAddress.createUnresolved("n3", 1);
 
-    private final MergedSessions merged = new MergedSessions();
-    private final Session adas = live(1, "ada", "n2");
+    private final MergedSessions merged = new MergedSessions(UserStatuses.NONE);
+    private final Session adas = live(1, "ada", "n2").boundTo(Optional.of(new AccountId("ada~0")));
 
     @Test
     void of_two_machines_that_tell_of_one_session_the_one_counts_where_it_lives() {
@@ -34,7 +37,7 @@ class MergedSessionsTest {
 
     @Test
     void of_two_doors_of_one_node_the_one_counts_that_told_last() {
-        Session moved = live(1, "ada", "n3");
+        Session moved = live(1, "ada", "n3").boundTo(adas.account());
         merged.ofOther(N2, Map.of(adas.id(), adas), Map.of());
         merged.ofOther(N3, Map.of(adas.id(), adas), Map.of());
         merged.ofOther(N3, Map.of(adas.id(), moved), Map.of());
@@ -48,6 +51,18 @@ class MergedSessionsTest {
         assertThat(merged.sessions().values()).containsExactly(ended(adas));
         merged.ofThisNode(View.EMPTY);
         assertThat(merged.sessions().values()).containsExactly(adas);
+    }
+
+    @Test
+    void a_session_of_an_older_node_keeps_the_account_that_had_the_name_when_it_was_first_seen() {
+        FakeUsers users = new FakeUsers();
+        MergedSessions binding = new MergedSessions(users.statuses);
+        Session unbound =
+                new Session(adas.id(), adas.key(), adas.kind(), adas.demand(), adas.node(), adas.since(), adas.state());
+        binding.ofOther(N2, Map.of(adas.id(), unbound), Map.of());
+        users.replace("ada");
+        binding.ofOther(N2, Map.of(adas.id(), ended(unbound)), Map.of());
+        assertThat(binding.sessions().get(adas.id()).account()).contains(new AccountId("ada~0"));
     }
 
     @Test

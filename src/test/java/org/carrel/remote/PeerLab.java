@@ -27,6 +27,7 @@ import org.carrel.port.Audit;
 import org.carrel.port.Node;
 import org.carrel.port.SharedNotice;
 import org.carrel.port.SharedUsers;
+import org.carrel.port.UserStatuses;
 import org.carrel.port.Views;
 import org.carrel.store.ReplicatedStore;
 import org.carrel.support.FakeAgent;
@@ -141,8 +142,8 @@ public final class PeerLab extends Lab {
                 agent,
                 server(owner, agent, node, nobody, auth(owner, _ -> Optional.empty())));
         PeerCalls calls = keep(new PeerCalls(gateway));
-        Neighbours neighbours =
-                keep(new Neighbours(gateway.node(), agent, lookout(), List::of, calls, InstantSource.system()));
+        Neighbours neighbours = keep(new Neighbours(
+                gateway.node(), agent, lookout(), List::of, calls, UserStatuses.NONE, InstantSource.system()));
         return new RemoteNode(calls, neighbours, door.address());
     }
 }

@@ -33,6 +33,7 @@ import org.carrel.port.Admission.Verdict;
 import org.carrel.port.Begun;
 import org.carrel.port.HandOverCodes;
 import org.carrel.port.Identities.Identity;
+import org.carrel.port.UserStatuses;
 import org.carrel.support.Await;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FakeNode;
@@ -221,7 +222,13 @@ class ProofsElsewhereTest {
     private HandOverCodes far(Door door) throws Exception {
         PeerCalls calls = lab.keep(new PeerCalls(gateway));
         Neighbours neighbours = lab.keep(new Neighbours(
-                gateway.node(), mine, lab.lookout(), () -> List.of(door.address()), calls, InstantSource.system()));
+                gateway.node(),
+                mine,
+                lab.lookout(),
+                () -> List.of(door.address()),
+                calls,
+                UserStatuses.NONE,
+                InstantSource.system()));
         Await.until(
                 "the session is known", () -> !neighbours.current().sessions().isEmpty());
         return new ClusterCodes(mine, gateways.codes(), neighbours, calls);

@@ -53,6 +53,7 @@ import org.carrel.port.NodeFacts;
 import org.carrel.port.OtherNode;
 import org.carrel.port.Progress;
 import org.carrel.port.ServiceStatus;
+import org.carrel.port.UserStatuses;
 import org.carrel.port.View;
 import org.carrel.port.ViewBoard;
 import org.carrel.support.Await;
@@ -112,9 +113,10 @@ class SessionsElsewhereTest {
         door = lab.keep(Door.open(at, DoorLimits.DEFAULT, owner, this::admit, agent, server));
         calls = lab.keep(new PeerCalls(gateway, Duration.ofSeconds(1)));
         List<InetSocketAddress> doors = List.of(door.address());
-        neighbours = lab.keep(
-                new Neighbours(gateway.node(), mine, lab.lookout(), () -> doors, calls, InstantSource.system()));
-        gate = lab.keep(new ClusterAdmission(accessRequest -> new Verdict.Absent(), neighbours, calls));
+        neighbours = lab.keep(new Neighbours(
+                gateway.node(), mine, lab.lookout(), () -> doors, calls, UserStatuses.NONE, InstantSource.system()));
+        gate = lab.keep(
+                new ClusterAdmission(accessRequest -> new Verdict.Absent(), neighbours, calls, UserStatuses.NONE));
         others = new RemoteNodes(calls, neighbours, mine);
         Await.until("the neighbour answers", () -> neighbours.doors().contains(door.address()));
     }
@@ -220,8 +222,14 @@ class SessionsElsewhereTest {
                 Map.of(session.node(), atTheDoor(owner.node(), OtherNode.State.UNREACHABLE))));
         List<InetSocketAddress> doors = List.of(door.address());
         neighbours = lab.keep(new Neighbours(
-                new NodeId("0000000000000009"), members, lab.lookout(), () -> doors, calls, InstantSource.system()));
-        gate = lab.keep(new ClusterAdmission(_ -> new Verdict.Absent(), neighbours, calls));
+                new NodeId("0000000000000009"),
+                members,
+                lab.lookout(),
+                () -> doors,
+                calls,
+                UserStatuses.NONE,
+                InstantSource.system()));
+        gate = lab.keep(new ClusterAdmission(_ -> new Verdict.Absent(), neighbours, calls, UserStatuses.NONE));
         same(session);
 
         door.close();
@@ -266,8 +274,8 @@ class SessionsElsewhereTest {
             slow.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                     .configureBlocking(false);
             List<InetSocketAddress> doors = List.of((InetSocketAddress) slow.getLocalAddress());
-            Neighbours asking = lab.keep(
-                    new Neighbours(owner.node(), mine, lab.lookout(), () -> doors, calls, InstantSource.system()));
+            Neighbours asking = lab.keep(new Neighbours(
+                    owner.node(), mine, lab.lookout(), () -> doors, calls, UserStatuses.NONE, InstantSource.system()));
             asking.awaitAsked(System.nanoTime() + Duration.ofMinutes(1).toNanos());
             try (SocketChannel first = slow.accept();
                     SocketChannel second = slow.accept()) {
@@ -444,6 +452,7 @@ class SessionsElsewhereTest {
                     lab.lookout(),
                     () -> doors,
                     calls,
+                    UserStatuses.NONE,
                     InstantSource.system())) {
                 Await.until("both are known", () -> both.doors().size() == 2);
                 assertThat(both.holding(lives.id())).contains(where);

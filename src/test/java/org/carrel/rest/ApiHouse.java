@@ -158,6 +158,7 @@ public final class ApiHouse implements TokenDesk, Passwords, ConfirmationDesk, C
                 this,
                 user -> !user.value().equals("zzz"),
                 registered.users,
+                agent.users.statuses,
                 audited::add,
                 () -> troubles,
                 notices,

@@ -26,6 +26,7 @@ import org.carrel.http.Request.Proof;
 import org.carrel.port.Identities.Identity;
 import org.carrel.port.Progress.Stage;
 import org.carrel.port.Standing;
+import org.carrel.port.UserStatuses;
 import org.carrel.port.View;
 import org.carrel.support.TestRequest;
 import org.junit.jupiter.api.Test;
@@ -144,8 +145,8 @@ class EventsTest {
     void a_stream_ends_when_its_reader_has_signed_out() throws Exception {
         AtomicLong nanos = new AtomicLong();
         EventStreams eventStreams = new EventStreams(house, nanos::get);
-        ApiCall apiCall =
-                new ApiCall(TestRequest.get(ApiWords.EVENTS).by(ADA, Proof.COOKIE), Optional.of(ADA), Map.of());
+        ApiCall apiCall = new ApiCall(
+                TestRequest.get(ApiWords.EVENTS).by(ADA, Proof.COOKIE), Optional.of(ADA), Map.of(), UserStatuses.NONE);
         house.present = new Identity.Known(ADA, Proof.COOKIE, Standing.LASTING);
         Answer answer = eventStreams.open(
                 apiCall, asker -> new ChangeFeed(house.agent.follow(), EventsTest::counted, view -> false));

@@ -19,6 +19,7 @@ import org.carrel.domain.user.UserId;
 import org.carrel.http.Answer.Event;
 import org.carrel.port.OtherNode;
 import org.carrel.port.SessionTable;
+import org.carrel.port.UserStatuses;
 import org.carrel.port.View;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FakeNotices;
@@ -89,7 +90,13 @@ class PortalChangesTest {
 
     private PortalChanges page(String user, boolean everybodys) {
         Principal who = new Principal(new UserId(user), Set.of(), Set.of(Scope.USE));
-        return new PortalChanges(folding, nodes, new FakeNotices(), new SessionMapper.Viewer(who, PORTAL), everybodys);
+        return new PortalChanges(
+                folding,
+                nodes,
+                new FakeNotices(),
+                new SessionMapper.Viewer(who, PORTAL),
+                everybodys,
+                UserStatuses.NONE);
     }
 
     private static View view(SessionTable sessions, OtherNode other) {

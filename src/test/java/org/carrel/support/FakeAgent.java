@@ -66,6 +66,7 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
     public static final Instant NOW = Instant.parse("2026-11-22T10:00:00Z");
     public static final NodeName NODE = new NodeName("n1");
 
+    public final FakeUsers users = new FakeUsers();
     private final int capacity;
     private final List<Entry> entries = new ArrayList<>();
     private final Map<SessionId, Session> sessions = new LinkedHashMap<>();
@@ -123,6 +124,10 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
 
     public synchronized void offer(App app, Optional<String> obstacle) {
         entries.add(new Entry(app, obstacle));
+    }
+
+    public synchronized void redefine(App app) {
+        entries.replaceAll(entry -> entry.app().id().equals(app.id()) ? new Entry(app, entry.obstacle()) : entry);
     }
 
     public synchronized void at(Instant moment) {
@@ -298,7 +303,8 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
             return new Begun.Full("all " + capacity + " places are taken; stop one", Duration.ofSeconds(30));
         App app = entry.get().app();
         SessionState reserved = new SessionState.Reserved(now.plusSeconds(60), 0);
-        Session session = new Session(nextId(), key, app.kind(), app.demand(), NODE, now, reserved);
+        Session session = new Session(nextId(), key, app.kind(), app.demand(), NODE, now, reserved)
+                .boundTo(users.statuses.accountOf(key.owner()));
         sessions.put(session.id(), session);
         stages.put(session.id(), Progress.at(Stage.RESERVED));
         version++;
@@ -349,7 +355,7 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
         return switch (session.sharing().on(wanted, by, session.owner(), now)) {
             case Sharing.Outcome.Refused(var why) -> new SharingAnswer.Refused(why);
             case Sharing.Outcome.Changed(var next) -> {
-                change(id, it -> it.shared(next));
+                change(id, it -> it.shared(next.boundTo(users.statuses::accountOf)));
                 yield new SharingAnswer.Done(sessions.get(id));
             }
         };

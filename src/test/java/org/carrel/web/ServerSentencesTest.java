@@ -65,6 +65,7 @@ class ServerSentencesTest {
                 "page/PageContext",
                 "page/SessionUnavailablePages",
                 "page/StartPages",
+                "placement/AccountStarts",
                 "placement/Placement",
                 "placement/Placements",
                 "placement/QuotaClient"

@@ -1,10 +1,18 @@
 package org.carrel.domain.access;
 
 import java.util.Optional;
+import java.util.Set;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Audience;
+import org.carrel.domain.app.Service;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.sharing.Participant;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.Owner.Role;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
+import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.Visitor;
 
 /// The access decision. Each method lists the cases that are allowed; everything else is denied.
@@ -12,6 +20,7 @@ public final class AccessPolicy {
     private static final Optional<Denial> ALLOWED = Optional.empty();
     private static final Optional<Denial> UNAUTHENTICATED = Optional.of(new Denial.Unauthenticated());
     private static final Optional<Denial> PASSWORD_REQUIRED = Optional.of(new Denial.PasswordRequired());
+    private static final Audience ADMINISTRATORS = new Audience(Set.of(), Set.of(Audience.ADMINISTRATORS));
 
     private AccessPolicy() {}
 
@@ -78,7 +87,100 @@ public final class AccessPolicy {
 
     /// A front's client can do everything that the service can do, so the audience must name the user or one of the
     /// user's groups. An audience of "everybody" is not enough.
-    public static boolean mayUseFront(Principal who, Audience audience) {
-        return opensSessions(who) && audience.names(who);
+    public static boolean mayUseFront(Principal who, Audience audience, UserStatus.Lookup users) {
+        return opensSessions(who) && current(who, users).filter(audience::names).isPresent();
+    }
+
+    /// Decides whether traffic may flow between the requester and a session. Open connections ask again.
+    /// @param app empty if the app is no longer in the catalog; its running sessions then stay open to their users
+    public static boolean admits(Principal who, Session session, Optional<App> app, UserStatus.Lookup users) {
+        if (session.owner().is(Role.SERVICE)) return admitsToService(who, session, app, users);
+        if (!opensSessions(who) || !ownerHasAccess(session, app, users)) return false;
+        if (session.owner().equals(who.user())) return true;
+        return session.sharing()
+                .participant(who.user())
+                .filter(guest -> guestHasAccess(guest, app, users))
+                .isPresent();
+    }
+
+    private static boolean admitsToService(Principal who, Session replica, Optional<App> app, UserStatus.Lookup users) {
+        // Gateways and fronts connect in the service's own name after they have checked their client.
+        if (replica.owner().equals(who.user())) return true;
+        Optional<Service> service = app.flatMap(App::service);
+        if (service.isEmpty()) return false;
+        return service.get().anonymous()
+                || opensSessions(who)
+                        && current(who, users)
+                                .filter(app.get().audience()::includes)
+                                .isPresent();
+    }
+
+    /// Whether the session's owner is still allowed to use its app. If not, neither is any guest.
+    public static boolean ownerHasAccess(Session session, Optional<App> app, UserStatus.Lookup users) {
+        Audience audience = app.map(App::audience).orElse(Audience.EVERYBODY);
+        if (session.owner() instanceof UserId owner)
+            return includes(audience, owner, users.of(owner, session.account()));
+        return !(session.owner() instanceof Visitor)
+                || app.isEmpty()
+                || audience.visitors().isPresent();
+    }
+
+    private static boolean guestHasAccess(Participant guest, Optional<App> app, UserStatus.Lookup users) {
+        UserStatus status = users.of(guest.user(), guest.account());
+        // Without a link, the guest was admitted as an administrator.
+        boolean asAdministrator = guest.link().isEmpty() && includes(ADMINISTRATORS, guest.user(), status);
+        return asAdministrator || includes(audienceOfLinks(app), guest.user(), status);
+    }
+
+    /// Whether a share link to a session of this app may admit the user.
+    public static boolean mayJoinByLink(UserId user, Optional<App> app, UserStatus.Lookup users) {
+        return includes(audienceOfLinks(app), user, users.of(user, Optional.empty()));
+    }
+
+    /// The owners of a published app decide who sees it. In other apps, the session's owner chooses the guests.
+    private static Audience audienceOfLinks(Optional<App> app) {
+        return app.filter(it -> it.launching().published().isPresent())
+                .map(App::audience)
+                .orElse(Audience.EVERYBODY);
+    }
+
+    private static boolean includes(Audience audience, UserId user, UserStatus status) {
+        return switch (status) {
+            case UserStatus.Active(var groups) -> audience.includes(new Principal(user, groups, Set.of()));
+            // Only the gateway knows this user's groups. It checked them when the user started or joined the session.
+            case UserStatus.Unknown() ->
+                !audience.groups().isEmpty() || audience.includes(new Principal(user, Set.of(), Set.of()));
+            case UserStatus.Disabled(), UserStatus.FormerAccount() -> false;
+        };
+    }
+
+    /// The requester with the groups that they have now, which a long-lived connection does not know.
+    private static Optional<Principal> current(Principal who, UserStatus.Lookup users) {
+        if (!(who.user() instanceof UserId user)) return Optional.empty();
+        return switch (users.of(user, Optional.empty())) {
+            case UserStatus.Active(var groups) -> Optional.of(new Principal(user, groups, who.scopes()));
+            case UserStatus.Unknown() -> Optional.of(who);
+            case UserStatus.Disabled(), UserStatus.FormerAccount() -> Optional.empty();
+        };
+    }
+
+    /// Whether this is the user's own session. Owners can see and stop a session even if they may no longer open it.
+    public static boolean owns(Owner user, Session session, UserStatus.Lookup users) {
+        return session.owner().equals(user) && !isOfFormerAccount(user, session, users);
+    }
+
+    /// Whether the requester may see the session's details and log, and stop it.
+    public static boolean mayManage(Principal who, Session session, UserStatus.Lookup users) {
+        return who.isAdmin() || owns(who.user(), session, users);
+    }
+
+    /// Whether the session has an owner or a guest of this name who is not the user that has the name now.
+    public static boolean isOfFormerAccount(Owner user, Session session, UserStatus.Lookup users) {
+        Optional<AccountId> account = session.owner().equals(user)
+                ? session.account()
+                : session.sharing().participant(user).flatMap(Participant::account);
+        return user instanceof UserId name
+                && account.isPresent()
+                && users.of(name, account) instanceof UserStatus.FormerAccount;
     }
 }

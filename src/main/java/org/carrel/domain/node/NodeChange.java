@@ -110,7 +110,7 @@ final class NodeChange {
         return switch (before.on(share.change(), share.by(), session.get().owner(), now)) {
             case Sharing.Outcome.Refused(var why) -> new NodeAnswer.Impossible(why);
             case Sharing.Outcome.Changed(var next) -> {
-                sessions.share(share.id(), next);
+                sessions.share(share.id(), next.boundTo(user -> share.account().filter(_ -> user.equals(share.by()))));
                 yield new NodeAnswer.Now(sessions.session(share.id()));
             }
         };

@@ -11,6 +11,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.Workload;
 import org.carrel.domain.sharing.SharingChange;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 
@@ -21,9 +22,26 @@ public sealed interface NodeEvent {
     /// @param once  names this request: the same one again finds the session it was granted
     /// @param warm  what a warm session must have loaded to be claimed; empty: a new one is begun in any case
     /// @param shared with `warm`: its user gets a seat, and this is the id that a new shared session would get
+    /// @param account of the key's owner, if the owner is a user
     record Begin(
-            SessionKey key, App app, SessionId fresh, String once, Optional<String> warm, Optional<SessionId> shared)
+            SessionKey key,
+            App app,
+            SessionId fresh,
+            String once,
+            Optional<String> warm,
+            Optional<SessionId> shared,
+            Optional<AccountId> account)
             implements NodeEvent {
+        public Begin(
+                SessionKey key,
+                App app,
+                SessionId fresh,
+                String once,
+                Optional<String> warm,
+                Optional<SessionId> shared) {
+            this(key, app, fresh, once, warm, shared, Optional.empty());
+        }
+
         public Begin(SessionKey key, App app, SessionId fresh, String once, Optional<String> warm) {
             this(key, app, fresh, once, warm, Optional.empty());
         }
@@ -108,7 +126,8 @@ public sealed interface NodeEvent {
     record Extend(SessionId id, Owner by) implements NodeEvent {}
 
     /// Somebody wants to change who may use a session.
-    record Share(SessionId id, UserId by, SharingChange change) implements NodeEvent {}
+    /// @param account the account of `by`
+    record Share(SessionId id, UserId by, Optional<AccountId> account, SharingChange change) implements NodeEvent {}
 
     /// These participants of a session have a page open.
     record Present(SessionId id, Set<UserId> participants) implements NodeEvent {}

@@ -82,13 +82,14 @@ final class SeatTransitions {
                 free(begin).map(Entry::session).orElseGet(() -> share(begin)).id();
         App app = begin.app();
         Session seat = new Session(
-                sessions.unused(begin.fresh()),
-                begin.key(),
-                app.kind(),
-                Resources.NONE,
-                rules.node(),
-                now,
-                new Starting(now.plus(app.startTimeout()), Optional.empty()));
+                        sessions.unused(begin.fresh()),
+                        begin.key(),
+                        app.kind(),
+                        Resources.NONE,
+                        rules.node(),
+                        now,
+                        new Starting(now.plus(app.startTimeout()), Optional.empty()))
+                .boundTo(begin.account());
         sessions.put(new Entry(
                 seat, app.startTimeout(), Optional.empty(), Optional.empty(), Optional.of(new Seat(shared, false))));
         return seat;

@@ -135,7 +135,10 @@ final class SessionTransitions {
                                 LoadedKeys.match(Role.WARM, entry.session().key(), loaded))
                         .findFirst());
         if (warm.isEmpty() || !(warm.get().state() instanceof Ready ready)) return Optional.empty();
-        Session session = warm.get().session().claimed(begin.key(), now, ready.claimed(now.plus(CLAIM_PATIENCE)));
+        Session session = warm.get()
+                .session()
+                .claimed(begin.key(), now, ready.claimed(now.plus(CLAIM_PATIENCE)))
+                .boundTo(begin.account());
         put(new Entry(session, CLAIM_PATIENCE, Optional.empty(), Optional.empty()));
         effects.add(new NodeEffect.Claim(session, ready.workload()));
         return Optional.of(session);
@@ -166,7 +169,8 @@ final class SessionTransitions {
                 reserved,
                 Sharing.NONE,
                 app.choices().made(),
-                List.of());
+                List.of(),
+                begin.account());
         put(new Entry(session, app.startTimeout(), Optional.of(app), Optional.empty()));
         settle();
         return session(id).orElseThrow();

@@ -9,6 +9,7 @@ import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.quota.QuotaCall;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.user.AccountId;
 
 /// What the asking side of a placement says to other nodes, and to its own. Every one may be sent again: the second
 /// one changes nothing.
@@ -29,13 +30,18 @@ public sealed interface PlacementCall {
     record Reserve(SessionKey key, String once, FencingToken token, long epoch, Duration waited, Selection selection)
             implements PlacementCall {
         public NodeEvent.Reserve event(App app, SessionId fresh, Optional<String> warm) {
-            return event(app, fresh, warm, Optional.empty());
+            return event(app, fresh, warm, Optional.empty(), Optional.empty());
         }
 
         /// @param shared as in `NodeEvent.Begin`
-        public NodeEvent.Reserve event(App app, SessionId fresh, Optional<String> warm, Optional<SessionId> shared) {
+        public NodeEvent.Reserve event(
+                App app,
+                SessionId fresh,
+                Optional<String> warm,
+                Optional<SessionId> shared,
+                Optional<AccountId> account) {
             return new NodeEvent.Reserve(
-                    new NodeEvent.Begin(key, app, fresh, once, warm, shared), token, epoch, waited);
+                    new NodeEvent.Begin(key, app, fresh, once, warm, shared, account), token, epoch, waited);
         }
     }
 

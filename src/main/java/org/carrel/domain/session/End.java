@@ -19,6 +19,8 @@ public sealed interface End {
     record Stopped(String by) implements End {
         private static final String SAYS = ", who says: ";
 
+        public static final Stopped ACCOUNT_REMOVED = saying("an administrator", "the account was removed or renamed");
+
         /// One text, so that nodes of every version keep and show it.
         public static Stopped saying(String who, String reason) {
             return new Stopped(who + SAYS + reason);

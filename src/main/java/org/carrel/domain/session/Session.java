@@ -2,12 +2,14 @@ package org.carrel.domain.session;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.sharing.Sharing;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 
 /// One instance of an app, from reservation to end.
@@ -17,6 +19,7 @@ import org.carrel.domain.user.Owner;
 /// @param sharing who may use it beside its owner
 /// @param chosen what it was begun with, of the choices that its app offers
 /// @param gpus   names of those that are its own, from its start on
+/// @param account the owner's account; empty if the owner is not a user, or an earlier version started the session
 public record Session(
         SessionId id,
         SessionKey key,
@@ -27,9 +30,25 @@ public record Session(
         SessionState state,
         Sharing sharing,
         Selection chosen,
-        List<String> gpus) {
+        List<String> gpus,
+        Optional<AccountId> account) {
     public Session {
         gpus = List.copyOf(gpus);
+    }
+
+    /// Without an account; see `boundTo`.
+    public Session(
+            SessionId id,
+            SessionKey key,
+            KindId kind,
+            Resources demand,
+            NodeName node,
+            Instant since,
+            SessionState state,
+            Sharing sharing,
+            Selection chosen,
+            List<String> gpus) {
+        this(id, key, kind, demand, node, since, state, sharing, chosen, gpus, Optional.empty());
     }
 
     /// Its owner's alone, of an app without choices, and without GPUs.
@@ -58,14 +77,20 @@ public record Session(
     }
 
     public Session in(SessionState next) {
-        return new Session(id, key, kind, demand, node, since, next, sharing, chosen, gpus);
+        return new Session(id, key, kind, demand, node, since, next, sharing, chosen, gpus, account);
     }
 
     public Session shared(Sharing next) {
-        return new Session(id, key, kind, demand, node, since, state, next, chosen, gpus);
+        return new Session(id, key, kind, demand, node, since, state, next, chosen, gpus, account);
     }
 
     public Session with(List<String> others) {
-        return new Session(id, key, kind, demand, node, since, state, sharing, chosen, others);
+        return new Session(id, key, kind, demand, node, since, state, sharing, chosen, others, account);
+    }
+
+    /// Records the owner's account, unless the session already has one.
+    public Session boundTo(Optional<AccountId> owner) {
+        if (account.isPresent() || owner.isEmpty()) return this;
+        return new Session(id, key, kind, demand, node, since, state, sharing, chosen, gpus, owner);
     }
 }

@@ -1,13 +1,22 @@
 package org.carrel.domain.sharing;
 
 import java.time.Instant;
+import java.util.Optional;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
 
-/// Somebody whom a session's owner has let in.
-/// @param until when that ends by itself
-/// @param here  whether a page of theirs was open a moment ago
-public record Participant(UserId user, ShareRole role, Instant until, boolean here) {
+/// A guest of a session.
+/// @param until   when the guest's access expires
+/// @param here    whether the guest had a page open a moment ago
+/// @param link    the ID of the share link that the guest used; empty for an administrator who asked to join
+/// @param account empty until `Sharing.boundTo` has recorded it
+public record Participant(
+        UserId user, ShareRole role, Instant until, boolean here, Optional<String> link, Optional<AccountId> account) {
     Participant here(boolean now) {
-        return now == here ? this : new Participant(user, role, until, now);
+        return now == here ? this : new Participant(user, role, until, now, link, account);
+    }
+
+    Participant boundTo(Optional<AccountId> other) {
+        return account.isPresent() ? this : new Participant(user, role, until, here, link, other);
     }
 }

@@ -5,7 +5,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 
@@ -70,6 +72,19 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
                 requests);
     }
 
+    /// Records the account of each participant and request that has none yet.
+    public Sharing boundTo(Function<Owner, Optional<AccountId>> accountOf) {
+        if (participants.isEmpty() && requests.isEmpty()) return this;
+        return new Sharing(
+                links,
+                participants.stream()
+                        .map(it -> it.boundTo(accountOf.apply(it.user())))
+                        .toList(),
+                requests.stream()
+                        .map(it -> it.boundTo(accountOf.apply(it.by())))
+                        .toList());
+    }
+
     /// @param by who wants it
     public Outcome on(SharingChange change, UserId by, Owner owner, Instant now) {
         boolean own = owner.equals(by);
@@ -79,7 +94,7 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
             case SharingChange.Ask(var role, var welcome) ->
                 own
                         ? refused("this is your own session")
-                        : ask(new JoinRequest(by, role, now.plus(JoinRequest.LIFE)), welcome, now);
+                        : ask(new JoinRequest(by, role, now.plus(JoinRequest.LIFE), Optional.empty()), welcome, now);
             case SharingChange.Dismiss(var who) when who.equals(by) -> new Outcome.Changed(leftBy(who));
             case SharingChange _ when !own -> refused("only " + owner + " can change who has access to this session");
             case SharingChange.Dismiss(var who) -> new Outcome.Changed(without(who));
@@ -112,7 +127,8 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
                     : refused("your access to this session has ended; ask for a new link");
         if (link.taken().size() >= link.places())
             return refused("this link has reached its limit of participants; ask for a new link");
-        Participant participant = new Participant(who, link.role(), link.until(), false);
+        Participant participant =
+                new Participant(who, link.role(), link.until(), false, Optional.of(link.id()), Optional.empty());
         return withLinks(links.stream()
                         .map(it -> it.equals(link) ? link.takenBy(who) : it)
                         .toList())
@@ -122,7 +138,7 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
     private Outcome ask(JoinRequest request, boolean welcome, Instant now) {
         Optional<Participant> already = participant(request.by()).filter(it -> it.role() == request.role());
         if (already.isPresent()) return new Outcome.Changed(this);
-        if (welcome) return with(new Participant(request.by(), request.role(), now.plus(USUAL), false));
+        if (welcome) return with(request.granted(now));
         List<JoinRequest> others =
                 requests.stream().filter(it -> !it.by().equals(request.by())).toList();
         if (others.size() >= REQUESTS_MOST)
@@ -142,9 +158,7 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
                 links,
                 participants,
                 requests.stream().filter(it -> !it.by().equals(to)).toList());
-        return yes
-                ? answered.with(new Participant(to, asked.get().role(), now.plus(USUAL), false))
-                : new Outcome.Changed(answered);
+        return yes ? answered.with(asked.get().granted(now)) : new Outcome.Changed(answered);
     }
 
     private Outcome with(Participant participant) {
@@ -165,12 +179,14 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
                 requests);
     }
 
-    /// They may come again. Whom the owner has sent away gets no place back by leaving once more.
+    /// A guest who leaves may come back by the link that they last used. Other links that they once used stay closed
+    /// to them, because the owner removed them or gave them another role.
     private Sharing leftBy(UserId who) {
-        return participant(who).isEmpty()
-                ? this
-                : withLinks(links.stream().map(link -> link.without(who)).toList())
-                        .without(who);
+        Optional<String> used = participant(who).flatMap(Participant::link);
+        return withLinks(links.stream()
+                        .map(link -> used.equals(Optional.of(link.id())) ? link.without(who) : link)
+                        .toList())
+                .without(who);
     }
 
     private Sharing withLinks(List<ShareLink> next) {

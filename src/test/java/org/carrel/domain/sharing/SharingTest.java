@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.sharing.Sharing.Outcome;
 import org.carrel.domain.user.UserId;
@@ -24,7 +25,13 @@ class SharingTest {
         changed(ADA, offer(1));
         changed(BEN, new SharingChange.Join(CODE));
         assertThat(sharing.participant(BEN))
-                .contains(new Participant(BEN, ShareRole.WORK, NOW.plus(Duration.ofHours(1)), false));
+                .contains(new Participant(
+                        BEN,
+                        ShareRole.WORK,
+                        NOW.plus(Duration.ofHours(1)),
+                        false,
+                        Optional.of(CODE.substring(0, 12)),
+                        Optional.empty()));
         assertThat(sharing.participant(ADA)).isEmpty();
         assertThat(sharing.at(NOW.plus(Duration.ofMinutes(59)))).isSameAs(sharing);
         assertThat(sharing.at(NOW.plus(Duration.ofHours(1)))).isEqualTo(Sharing.NONE);
@@ -52,6 +59,30 @@ class SharingTest {
         assertThat(refused(BEN, new SharingChange.Join(CODE))).contains("your access to this session has ended");
         changed(CAROL, new SharingChange.Join(CODE));
         assertThat(sharing.participant(CAROL)).isPresent();
+    }
+
+    @Test
+    void a_removed_guest_does_not_get_the_old_link_back_by_leaving_after_a_new_invitation() {
+        String viewLink = "b".repeat(64);
+        changed(ADA, offer(1));
+        changed(BEN, new SharingChange.Join(CODE));
+        changed(ADA, new SharingChange.Dismiss(BEN));
+        changed(ADA, new SharingChange.Offer(viewLink, ShareRole.VIEW, Duration.ofHours(1), 1));
+        changed(BEN, new SharingChange.Join(viewLink));
+        changed(BEN, new SharingChange.Dismiss(BEN));
+        assertThat(refused(BEN, new SharingChange.Join(CODE))).contains("your access to this session has ended");
+        changed(BEN, new SharingChange.Join(viewLink));
+        assertThat(sharing.participant(BEN)).map(Participant::role).contains(ShareRole.VIEW);
+    }
+
+    @Test
+    void a_removed_administrator_does_not_get_the_old_link_back_by_leaving_after_a_granted_request() {
+        changed(ADA, offer(1));
+        changed(BEN, new SharingChange.Join(CODE));
+        changed(ADA, new SharingChange.Dismiss(BEN));
+        changed(BEN, new SharingChange.Ask(ShareRole.VIEW, true));
+        changed(BEN, new SharingChange.Dismiss(BEN));
+        assertThat(refused(BEN, new SharingChange.Join(CODE))).contains("your access to this session has ended");
     }
 
     @Test

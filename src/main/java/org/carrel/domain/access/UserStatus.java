@@ -1,0 +1,29 @@
+package org.carrel.domain.access;
+
+import java.util.Optional;
+import java.util.Set;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.UserId;
+
+/// What a node currently knows about the user that a session or a share was recorded for.
+public sealed interface UserStatus {
+    record Active(Set<String> groups) implements UserStatus {
+        public Active {
+            groups = Set.copyOf(groups);
+        }
+    }
+
+    record Disabled() implements UserStatus {}
+
+    /// The account was removed, or the name now belongs to a different account.
+    record FormerAccount() implements UserStatus {}
+
+    /// This node has no record of the user, for example because its users file is out of date.
+    record Unknown() implements UserStatus {}
+
+    @FunctionalInterface
+    interface Lookup {
+        /// @param account the account that was recorded with the name; empty if none was
+        UserStatus of(UserId name, Optional<AccountId> account);
+    }
+}

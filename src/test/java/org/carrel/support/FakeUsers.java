@@ -1,0 +1,80 @@
+package org.carrel.support;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.carrel.domain.access.UserStatus;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.UserId;
+import org.carrel.port.Accounts;
+import org.carrel.port.UserStatuses;
+
+/// Users and accounts that a test changes. A user is unknown until the test has set a status.
+public final class FakeUsers implements Accounts {
+    private final Map<UserId, UserStatus> status = new ConcurrentHashMap<>();
+    private final Map<UserId, Integer> generation = new ConcurrentHashMap<>();
+    private final Set<AccountId> removed = ConcurrentHashMap.newKeySet();
+    private final Map<AccountId, UserId> heirs = new ConcurrentHashMap<>();
+    private final AtomicLong version = new AtomicLong();
+
+    public final UserStatuses statuses =
+            new UserStatuses(this, name -> status.getOrDefault(name, new UserStatus.Unknown()), () -> 0);
+
+    public void setGroups(String name, String... groups) {
+        status.put(new UserId(name), new UserStatus.Active(Set.of(groups)));
+        version.incrementAndGet();
+    }
+
+    public void disable(String name) {
+        status.put(new UserId(name), new UserStatus.Disabled());
+        version.incrementAndGet();
+    }
+
+    /// Removes the account and gives its name to a new user.
+    public void replace(String name) {
+        removed.add(idOf(new UserId(name)));
+        generation.merge(new UserId(name), 1, Integer::sum);
+        setGroups(name);
+    }
+
+    /// As after a partition in which two accounts were created under this name, and the first one lost it.
+    public void rename(String name, String newName) {
+        heirs.put(idOf(new UserId(name)), new UserId(newName));
+        generation.merge(new UserId(name), 1, Integer::sum);
+        setGroups(name);
+    }
+
+    /// Gives the belongings of the name's first account to the user who has the name now.
+    public void handOver(String name) {
+        heirs.put(AccountId.derived(new UserId(name), 0), new UserId(name));
+        version.incrementAndGet();
+    }
+
+    @Override
+    public AccountId idOf(UserId name) {
+        return AccountId.derived(name, generation.getOrDefault(name, 0));
+    }
+
+    @Override
+    public Optional<UserId> nameOf(AccountId account) {
+        if (heirs.containsKey(account)) return Optional.of(heirs.get(account));
+        return removed.contains(account) ? Optional.empty() : Optional.of(account.firstName());
+    }
+
+    @Override
+    public boolean isRemoved(AccountId account) {
+        return removed.contains(account);
+    }
+
+    @Override
+    public long version() {
+        return version.get();
+    }
+
+    @Override
+    public void onChange(Runnable listener) {
+        throw new UnsupportedOperationException("the access checks read the version instead");
+    }
+}
