@@ -311,6 +311,40 @@ class TwoNodesTest {
         }
     }
 
+    @Test
+    void a_user_who_is_taken_off_an_apps_audience_is_disconnected_at_both_gateways() throws Exception {
+        String id = two.startAt("n2", "ben", "members", "default").get("id").asText();
+        seenAtOne("ben", id);
+        RunningCarrel.await(
+                "the session is ready at the first node", () -> answers(one, id).contains("ben"));
+        try (RawWebSocket far = one.webSocket("ben", id, "/echo");
+                RawWebSocket near = two.webSocket("ben", id, "/echo")) {
+            assertThat(List.of(far, near)).allMatch(RawWebSocket::isOpen);
+            for (RunningCarrel node : List.of(one, two)) {
+                Path settings = node.state().resolve("carrel.yaml");
+                Files.writeString(settings, Files.readString(settings).replace("[ada, ben]", "[ada]"));
+            }
+            assertThat(near.awaitClose()).isEqualTo(1008);
+            assertThat(far.awaitClose()).isIn(1008, 1006);
+        }
+        for (RunningCarrel node : List.of(one, two))
+            RunningCarrel.await("the user is told why", () -> answers(node, id).contains("no-access"));
+        assertThat(one.send("ben", "POST", "/api/v1/sessions/" + id + "/sharing/links", "{}")
+                        .statusCode())
+                .isEqualTo(409);
+        two.awaitState("ben", id, "ready");
+        one.send("ben", "DELETE", "/api/v1/sessions/" + id, "");
+        two.awaitState("ben", id, "ended");
+    }
+
+    private static String answers(RunningCarrel gateway, String bensSession) {
+        try {
+            return gateway.raw("ben", bensSession, "GET", "/who", "");
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
     private String startedAtTwoSeenAtOne(String user, String name) throws Exception {
         String id = two.startAt("n2", user, "hello", name).get("id").asText();
         seenAtOne(user, id);
@@ -335,6 +369,10 @@ class TwoNodesTest {
                 groups: {admin: {per-user: 2}}
                 apps:
                   hello: {kind: web, command: [%s, -Xmx64m, -cp, %s, org.carrel.hello.Hello, --socket, "{socket}"]}
+                  members:
+                    kind: web
+                    command: [%6$s, -Xmx64m, -cp, %7$s, org.carrel.hello.Hello, --socket, "{socket}"]
+                    users: [ada, ben]
                 """.formatted(name, key, address, door, peer, java, hello);
     }
 
