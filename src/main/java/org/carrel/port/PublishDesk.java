@@ -16,12 +16,6 @@ public interface PublishDesk {
     /// The longest that a call waits for news of a build, or for a release.
     Duration WAIT_MOST = Duration.ofSeconds(5);
 
-    /// Merges it with what is known there, and writes that down.
-    void learn(PublishedApp app) throws IOException, InterruptedException;
-
-    /// Waits for apps that changed there after this position; some at a time.
-    News<PublishedApp> changes(String run, long position, Duration wait) throws IOException, InterruptedException;
-
     /// Begins to build the deployment's version. What comes of it the builder tells who asks, and writes nowhere: only
     /// gateways are believed about published apps.
     /// @return why this machine can't, with the next step

@@ -127,8 +127,7 @@ public final class Builds implements AutoCloseable {
             throws PublishRefusal, IOException, InterruptedException {
         Duration most = parts.rules().buildTimeout();
         Instant deadline = parts.time().instant().plus(most);
-        said.say("Building version " + version.number() + " of "
-                + app.names().value().shown() + " on " + parts.me() + ".");
+        said.say("Building version " + version.number() + " of " + app.names().shown() + " on " + parts.me() + ".");
         // R's client removes those that aren't set on the computer it runs on, and doesn't say so
         Instant before = app.history().deployments().stream()
                 .map(Deployment::at)

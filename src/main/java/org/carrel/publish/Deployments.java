@@ -74,8 +74,8 @@ public final class Deployments implements AutoCloseable {
             throws PublishRefusal, InterruptedException {
         String id = HexFormat.of().toHexDigits(RANDOM.nextLong());
         Instant at = app.history().nextTime(parts.time().instant());
-        BiFunction<Optional<NodeName>, Deployment.Outcome, Deployment> made =
-                (builder, outcome) -> new Deployment(id, version.id(), by, at, activates, builder, outcome);
+        BiFunction<Optional<NodeName>, Deployment.Outcome, Deployment> made = (builder, outcome) ->
+                new Deployment(id, app.history().nextSequence(), version.id(), by, at, activates, builder, outcome);
         Deployment deployment = version.release().isPresent()
                 ? made.apply(Optional.empty(), outcome(Deployment.State.SUCCEEDED, ""))
                 : ordered(app, made);
@@ -153,8 +153,8 @@ public final class Deployments implements AutoCloseable {
                 .orElseThrow(() -> new PublishRefusal(404, "the app was deleted"));
         Deployment now = now(app, deployment).orElse(deployment);
         if (!now.runs()) {
-            // whoever wrote the end down may still be telling it, and the client's next request may come to any gateway
-            if (isClient) others().tell(known);
+            // The result may still be on its way to other gateways, and the client's next request can go to any.
+            if (isClient) parts.shared().book().awaitReplication();
             List<String> all = logOf(now);
             String last = lastWord(known, now);
             lines = Stream.concat(all.stream().skip(first), first > all.size() ? Stream.empty() : Stream.of(last))

@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.publish.Digest;
-import org.carrel.domain.publish.PublishedApp;
 import org.carrel.port.Nodes;
 import org.carrel.port.OtherNode;
 import org.carrel.port.PublishDesk;
@@ -25,26 +24,14 @@ import org.slf4j.LoggerFactory;
 /// The nodes of the cluster, as publishing needs them. Published apps are offered before the cluster is there; until
 /// `join` this node is alone.
 public final class OtherDesks {
-    /// for a busy machine to write down what it is told; one that has just died keeps a publisher waiting as long
-    private static final Duration TELL_PATIENCE = Duration.ofSeconds(5);
-
     private static final Duration HINT_PATIENCE = Duration.ofSeconds(10);
     private static final Duration LOOK_EVERY = Duration.ofMillis(100);
     private static final Logger log = LoggerFactory.getLogger(OtherDesks.class);
 
-    private final Duration tellPatience;
     private volatile Supplier<View> view = () -> View.EMPTY;
     private volatile Nodes nodes = name -> {
         throw new IOException("this node is still starting");
     };
-
-    public OtherDesks() {
-        this(TELL_PATIENCE);
-    }
-
-    OtherDesks(Duration tellPatience) {
-        this.tellPatience = tellPatience;
-    }
 
     public void join(Views views, Nodes all) {
         nodes = all;
@@ -79,29 +66,6 @@ public final class OtherDesks {
     boolean isUnreachable(NodeName name) {
         OtherNode node = view().others().get(name);
         return node != null && node.state() == OtherNode.State.UNREACHABLE;
-    }
-
-    /// A client's next request may come to any gateway. Who doesn't hear it now asks for it later.
-    void tell(PublishedApp app) throws InterruptedException {
-        List<Thread> telling = answering().stream()
-                .map(node -> Thread.ofVirtual().name("publish-tell").start(() -> tell(node.name(), app)))
-                .toList();
-        long until = System.nanoTime() + tellPatience.toNanos();
-        for (Thread one : telling) one.join(Duration.ofNanos(until - System.nanoTime()));
-    }
-
-    private void tell(NodeName node, PublishedApp app) {
-        try {
-            at(node).learn(app);
-        } catch (IOException unheard) {
-            log.info(
-                    "could not notify another node of changes to a published app node={} app={} cause=\"{}\"",
-                    node,
-                    app.app(),
-                    unheard.getMessage());
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     /// Gets an archive from whoever has it, where it isn't here.

@@ -7,22 +7,10 @@ import org.carrel.domain.publish.Deployment;
 import org.carrel.domain.publish.Digest;
 import org.carrel.domain.publish.PublishedApp;
 import org.carrel.domain.publish.Release;
-import org.carrel.port.News;
 import org.carrel.port.PublishDesk;
 
 /// What this node answers of publishing, whoever asks.
-public record OwnPublishDesk(PublishedBook book, ArchiveStore archives, ReleaseKeeper keeper, Builds builds)
-        implements PublishDesk {
-
-    @Override
-    public void learn(PublishedApp app) throws IOException {
-        book.learn(app);
-    }
-
-    @Override
-    public News<PublishedApp> changes(String run, long position, Duration wait) throws InterruptedException {
-        return book.changes(run, position, wait);
-    }
+public record OwnPublishDesk(ArchiveStore archives, ReleaseKeeper keeper, Builds builds) implements PublishDesk {
 
     @Override
     public Optional<String> build(PublishedApp app, Deployment deployment) throws InterruptedException {

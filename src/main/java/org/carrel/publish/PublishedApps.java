@@ -11,13 +11,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.SecretValue;
+import org.carrel.domain.publish.AppAddress;
 import org.carrel.domain.publish.AppNames;
+import org.carrel.domain.publish.AppRecord;
 import org.carrel.domain.publish.AppVersion;
 import org.carrel.domain.publish.Deployment;
 import org.carrel.domain.publish.Permissions;
@@ -27,6 +31,7 @@ import org.carrel.domain.publish.Requirements;
 import org.carrel.domain.publish.VersionHistory;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 import org.carrel.port.Audit;
@@ -44,7 +49,7 @@ public final class PublishedApps implements Publishing {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final Parts parts;
-    private final PublishedBook book;
+    private final PublishedAppStore book;
 
     /// @param sessions of the whole cluster
     /// @param isHeard  whether other nodes believe this one
@@ -153,20 +158,21 @@ public final class PublishedApps implements Publishing {
         UserId publisher = asker.who().person();
         PublishedApp made;
         synchronized (this) {
-            List<PublishedApp> all = book.all();
-            if (all.stream().filter(app -> app.publisher().equals(publisher)).count() >= MOST_OF_ONE)
+            if (book.countPublishedBy(publisher) >= MOST_OF_ONE)
                 throw new PublishRefusal(
                         409,
                         "you have reached the limit of " + MOST_OF_ONE
                                 + " published apps; delete an app that is no longer needed");
-            if (all.size() >= MOST)
+            if (book.all().size() >= MOST)
                 throw new PublishRefusal(
                         409,
                         "the cluster has reached the limit of " + MOST
                                 + " published apps; ask an administrator to delete unused apps");
             String guid = UUID.randomUUID().toString();
-            PublishedApp app = PublishedApp.of(guid, newId(), publisher, names(guid, publisher, name, title), now());
-            made = parts.shared().change(app, known -> known);
+            AppNames names = names(guid, publisher, name, title);
+            made = parts.shared()
+                    .create(AppRecord.create(
+                            guid, newId(), book.accounts().idOf(publisher), names, now(), book.writer()));
         }
         note(asker, Audit.What.PUBLISHED_CHANGED, made, "change", "made");
         return made;
@@ -176,7 +182,7 @@ public final class PublishedApps implements Publishing {
         if (!name.isEmpty()
                 && book.all().stream()
                         .filter(app -> !app.guid().equals(guid) && app.owners().contains(asker))
-                        .anyMatch(app -> app.names().value().name().equals(name)))
+                        .anyMatch(app -> app.names().name().equals(name)))
             throw new PublishRefusal(
                     409,
                     "you already have an app with this name; publish to"
@@ -197,7 +203,7 @@ public final class PublishedApps implements Publishing {
     public PublishedApp rename(Asker asker, String app, String name, String title)
             throws PublishRefusal, InterruptedException {
         PublishedApp found = changeable(asker, app);
-        AppNames old = found.names().value();
+        AppNames old = found.names();
         String next = name.isEmpty() ? old.name() : name;
         // two of one name come of being made an owner, and keep nobody from publishing
         names(found.guid(), asker.who().person(), next.equals(old.name()) ? "" : next, title);
@@ -206,7 +212,7 @@ public final class PublishedApps implements Publishing {
                 ? AppNames.of(next, shown, parts.catalog().taken(found.guid(), found.publisher()))
                 : new AppNames(next, shown, old.app());
         if (names.equals(old)) return found;
-        PublishedApp changed = parts.shared().change(found, known -> known.named(names, now()));
+        PublishedApp changed = parts.shared().change(found, known -> known.named(names, book.writer()));
         note(asker, Audit.What.PUBLISHED_CHANGED, changed, "title", names.shown());
         return changed;
     }
@@ -215,7 +221,7 @@ public final class PublishedApps implements Publishing {
     public PublishedApp setVariables(Asker asker, String app, Map<String, Optional<SecretValue>> changes)
             throws PublishRefusal, InterruptedException {
         PublishedApp found = owned(asker, app);
-        PublishedApp changed = parts.shared().change(found, known -> known.setting(changes, now()));
+        PublishedApp changed = parts.shared().change(found, known -> known.setting(changes, now(), book.writer()));
         if (!changed.variables().equals(found.variables()))
             note(
                     asker,
@@ -233,11 +239,10 @@ public final class PublishedApps implements Publishing {
                 .change(
                         changeable(asker, seen.guid()),
                         known -> known.permitting(
-                                known.permissions()
-                                        .value()
-                                        .changed(seen.permissions().value(), wanted),
-                                now()));
-        Permissions permissions = changed.permissions().value();
+                                known.rights().permissions(book.accounts()).changed(seen.permissions(), wanted),
+                                book.accounts(),
+                                book.writer()));
+        Permissions permissions = changed.permissions();
         String viewers = permissions.everybody()
                 ? "everybody"
                 : "users " + new TreeSet<>(permissions.users()) + ", groups " + new TreeSet<>(permissions.groups());
@@ -254,7 +259,7 @@ public final class PublishedApps implements Publishing {
     public PublishedApp trust(Asker asker, String app, boolean trusted) throws PublishRefusal, InterruptedException {
         PublishedApp found = changeable(asker, app);
         if (!asker.who().isAdmin()) throw new PublishRefusal(403, "only an administrator can mark an app as trusted");
-        PublishedApp changed = parts.shared().change(found, known -> known.trusting(trusted, now()));
+        PublishedApp changed = parts.shared().change(found, known -> known.trusting(trusted, book.writer()));
         note(asker, Audit.What.PUBLISHED_CHANGED, changed, "trusted", trusted);
         return changed;
     }
@@ -263,13 +268,8 @@ public final class PublishedApps implements Publishing {
     public void delete(Asker asker, String app) throws PublishRefusal, InterruptedException {
         PublishedApp found = changeable(asker, app);
         boolean hadSessions = parts.catalog().hasItsName(found);
-        parts.shared().change(found, PublishedApp::delete);
-        note(
-                asker,
-                Audit.What.PUBLISHED_DELETED,
-                found,
-                "title",
-                found.names().value().shown());
+        parts.shared().change(found, AppRecord::delete);
+        note(asker, Audit.What.PUBLISHED_DELETED, found, "title", found.names().shown());
         if (!hadSessions) return;
         End because = End.Stopped.saying(asker.who().user().value(), "the app was deleted");
         for (Session session : parts.shared().others().view().withinReach().toList())
@@ -283,19 +283,21 @@ public final class PublishedApps implements Publishing {
         PublishedApp found = owned(asker, app);
         ArchiveStore.Stored<Requirements> stored = parts.archives().put(bundle, this::inspect);
         int id = newId();
+        AccountId uploader = book.accounts().idOf(asker.who().person());
         PublishedApp changed = parts.shared()
                 .change(
                         found,
-                        known -> known.with(known.history()
-                                .with(new AppVersion(
-                                        id,
-                                        known.history().nextNumber(),
-                                        asker.who().person(),
-                                        now(),
-                                        stored.digest(),
-                                        stored.bytes(),
-                                        stored.checked(),
-                                        Optional.empty()))));
+                        known -> known.withUploaders(Set.of(uploader))
+                                .with(known.history()
+                                        .with(new AppVersion(
+                                                id,
+                                                known.history().nextNumber(),
+                                                asker.who().person(),
+                                                now(),
+                                                stored.digest(),
+                                                stored.bytes(),
+                                                stored.checked(),
+                                                Optional.empty()))));
         AppVersion version =
                 changed.history().version(id).orElseThrow(() -> new PublishRefusal(404, "the app was deleted"));
         note(asker, Audit.What.PUBLISHED_CHANGED, changed, "uploaded", version.number());
@@ -326,18 +328,18 @@ public final class PublishedApps implements Publishing {
                         404,
                         "this version of the app does not exist; only the newest " + VersionHistory.VERSIONS_KEPT
                                 + " versions are kept"));
-        if (!parts.catalog().hasItsName(found)) found = parts.shared().change(found, this::readdressed);
+        AppAddress address = AppAddress.of(parts.catalog().hasItsName(found) ? found.app() : freeAddress(found));
+        found = parts.shared().change(found, known -> known.at(address, book.writer()));
         Deployment deployment =
                 parts.deployments().begin(found, wanted, asker.who().person(), activates);
         note(asker, Audit.What.PUBLISHED_DEPLOYED, found, activates ? "version" : "preview", wanted.number());
         return deployment;
     }
 
-    /// The settings have taken its name, or another app that was made at the same moment.
-    private PublishedApp readdressed(PublishedApp app) {
-        AppNames old = app.names().value();
-        return app.named(
-                AppNames.of(old.name(), old.title(), parts.catalog().taken(app.guid(), app.publisher())), now());
+    /// For an app whose address now belongs to an app in the settings.
+    private AppId freeAddress(PublishedApp app) {
+        Set<AppId> taken = parts.catalog().taken(app.guid(), app.publisher());
+        return AppNames.of(app.names().name(), app.names().title(), taken).app();
     }
 
     @Override

@@ -49,14 +49,14 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
 
     private final Parts parts;
     private final Map<SessionKey, Trial> trials = new ConcurrentHashMap<>();
-    private volatile Offer offer = new Offer(-1, Map.of(), Map.of());
+    private volatile Offer offer = new Offer(new PublishedAppStore.Snapshot(-1, -1, Map.of()), Map.of(), Map.of());
     private volatile Names names = new Names(Set.of(), offer, Set.of());
 
     /// @param groups   of a user, now; never blocks
     /// @param pathMode no session has an origin of its own
     public record Parts(
             AppCatalog ofSettings,
-            PublishedBook book,
+            PublishedAppStore book,
             ReleaseFiles files,
             ReleaseKeeper keeper,
             Toolchain toolchain,
@@ -64,9 +64,10 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
             Function<Owner, Set<String>> groups,
             boolean pathMode) {}
 
-    /// Made anew when the book has changed.
-    /// @param claims whose each name is: the oldest that isn't deleted, else one that is
-    private record Offer(long position, Map<AppId, PublishedApp> claims, Map<AppId, Entry> entries) {}
+    /// Rebuilt when an app or an account has changed.
+    /// @param claims the app at each address; if there is none, the last app that was deleted there
+    private record Offer(
+            PublishedAppStore.Snapshot source, Map<AppId, PublishedApp> claims, Map<AppId, Entry> entries) {}
 
     /// Made anew when the settings or the book have changed.
     private record Names(Set<AppId> ofSettings, Offer offer, Set<AppId> all) {}
@@ -78,15 +79,16 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
     }
 
     private Offer offer() {
-        long position = parts.book().position();
-        if (offer.position() == position) return offer;
+        PublishedAppStore.Snapshot source = parts.book().snapshot();
+        Offer last = offer;
+        if (last.source() == source) return last;
         Map<AppId, PublishedApp> claims = new LinkedHashMap<>();
-        for (PublishedApp app : parts.book().withDeleted())
+        for (PublishedApp app : source.byGuid().values())
             claims.merge(app.app(), app, (older, newer) -> older.deleted() ? newer : older);
         Map<AppId, Entry> entries = new LinkedHashMap<>();
         claims.forEach((id, app) ->
                 usual(app).ifPresent(release -> entries.put(id, new Entry(app(app, release), Optional.empty()))));
-        Offer made = new Offer(position, claims, entries);
+        Offer made = new Offer(source, claims, entries);
         offer = made;
         return made;
     }
@@ -108,7 +110,7 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
         return new App(
                         app.app(),
                         command.kind(),
-                        app.names().value().shown(),
+                        app.names().shown(),
                         "",
                         Optional.of(directory.toString()),
                         command.words(),

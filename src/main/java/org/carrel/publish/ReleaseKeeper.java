@@ -33,7 +33,7 @@ public final class ReleaseKeeper implements Troubles, AutoCloseable {
     private static final Duration SWEEP_EVERY = Duration.ofHours(1);
     private static final Logger log = LoggerFactory.getLogger(ReleaseKeeper.class);
 
-    private final PublishedBook book;
+    private final PublishedAppStore book;
     private final ArchiveStore archives;
     private final ReleaseFiles files;
     private final Toolchain toolchain;
@@ -46,13 +46,13 @@ public final class ReleaseKeeper implements Troubles, AutoCloseable {
     private volatile Map<AppId, String> lacking = Map.of();
 
     public interface Chore {
-        void run() throws InterruptedException;
+        void run() throws IOException, InterruptedException;
     }
 
     private record Wanted(Release release, boolean unpacked) {}
 
     public ReleaseKeeper(
-            PublishedBook book,
+            PublishedAppStore book,
             ArchiveStore archives,
             ReleaseFiles files,
             Toolchain toolchain,

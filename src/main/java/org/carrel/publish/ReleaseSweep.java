@@ -22,7 +22,11 @@ import org.carrel.domain.publish.Release;
 /// about to name it.
 /// @param used directories of apps in which sessions of this node run
 public record ReleaseSweep(
-        PublishedBook book, ArchiveStore archives, ReleaseFiles files, Supplier<Set<Path>> used, InstantSource time) {
+        PublishedAppStore book,
+        ArchiveStore archives,
+        ReleaseFiles files,
+        Supplier<Set<Path>> used,
+        InstantSource time) {
 
     /// longer than any build
     static final Duration YOUNG = Duration.ofDays(2);

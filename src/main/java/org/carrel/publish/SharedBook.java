@@ -5,16 +5,17 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.carrel.domain.publish.AppRecord;
 import org.carrel.domain.publish.PublishedApp;
 import org.carrel.file.WriteFault;
 import org.carrel.port.PublishRefusal;
+import org.carrel.store.WriteRefused;
 
-/// The book as a gateway changes it: on this machine's disk first, then at the others.
-public record SharedBook(PublishedBook book, OtherDesks others) {
+/// The published apps as a gateway's requests use them: a change returns when the other nodes have it.
+public record SharedBook(PublishedAppStore book, OtherDesks others) {
     private static final Duration NEWS_PATIENCE = Duration.ofSeconds(2);
 
-    /// What a client names may be on its way here: a gateway can't tell a node that has only just joined, which asks.
-    /// @param look into the book
+    /// Waits briefly for something that a client names, because it may still be on its way from another gateway.
     <T> Optional<T> awaited(Supplier<Optional<T>> look) {
         long until = System.nanoTime() + NEWS_PATIENCE.toNanos();
         while (true) {
@@ -31,11 +32,25 @@ public record SharedBook(PublishedBook book, OtherDesks others) {
         }
     }
 
-    /// @param how may throw an `IllegalArgumentException` with a sentence for who asked
-    PublishedApp change(PublishedApp app, UnaryOperator<PublishedApp> how) throws PublishRefusal, InterruptedException {
+    PublishedApp create(AppRecord app) throws PublishRefusal, InterruptedException {
+        return write(() -> book.create(app));
+    }
+
+    /// @param how may throw an `IllegalArgumentException` with a message for the user
+    PublishedApp change(PublishedApp app, UnaryOperator<AppRecord> how) throws PublishRefusal, InterruptedException {
+        return write(() -> book.change(app.guid(), how));
+    }
+
+    private interface Write {
+        PublishedApp run() throws IOException;
+    }
+
+    private PublishedApp write(Write write) throws PublishRefusal, InterruptedException {
         PublishedApp changed;
         try {
-            changed = book.change(app, how);
+            changed = write.run();
+        } catch (WriteRefused refused) {
+            throw new PublishRefusal(409, String.valueOf(refused.getMessage()));
         } catch (IllegalArgumentException senseless) {
             throw new PublishRefusal(400, String.valueOf(senseless.getMessage()));
         } catch (IOException disk) {
@@ -43,7 +58,7 @@ public record SharedBook(PublishedBook book, OtherDesks others) {
                     507,
                     "the server could not save the change (" + WriteFault.reason(disk) + "); contact an administrator");
         }
-        others.tell(changed);
+        book.awaitReplication();
         return changed;
     }
 }

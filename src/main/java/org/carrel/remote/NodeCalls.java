@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.api.ClaimInfo;
-import org.carrel.domain.publish.PublishedApp;
 import org.carrel.domain.publish.Release;
+import org.carrel.legacy.LegacyApp;
+import org.carrel.legacy.LegacyApps;
 import org.carrel.remote.NodeCall.Handler;
 import org.carrel.remote.Words.Nothing;
 import org.carrel.trust.Role;
@@ -124,17 +125,20 @@ final class NodeCalls {
             row("/v1/courses", ANY, GATEWAYS, CourseNews.Ask.class, CourseNews.Told.class, NodeServer::courses);
 
     // published apps: gateways say what there is, and any node may have its files
-    static final NodeCall<PublishWords.AskChanges, PublishWords.Changes> PUBLISHED_CHANGES = row(
-            "/v1/published/changes",
-            ANY,
-            GATEWAYS,
-            PublishWords.AskChanges.class,
-            PublishWords.Changes.class,
-            PublishWords::changes);
-    static final NodeCall<PublishedApp, Nothing> PUBLISHED_LEARN =
-            row("/v1/published/learn", GATEWAYS, ANY, PublishedApp.class, Nothing.class, PublishWords::learn);
-    static final NodeCall<PublishWords.Build, PublishWords.Objection> PUBLISHED_BUILD = row(
+    static final NodeCall<LegacyApps.AskChanges, LegacyApps.Changes> PUBLISHED_CHANGES =
+            legacy(LegacyApps.CHANGES, ANY, GATEWAYS, LegacyApps.AskChanges.class, LegacyApps.Changes.class);
+    static final NodeCall<LegacyApp, LegacyApps.Received> PUBLISHED_LEARN =
+            legacy(LegacyApps.LEARN, GATEWAYS, ANY, LegacyApp.class, LegacyApps.Received.class);
+    /// replaced by `PUBLISHED_START_BUILD`
+    static final NodeCall<LegacyApp.Build, PublishWords.Objection> PUBLISHED_BUILD = row(
             "/v1/published/build",
+            GATEWAYS,
+            AGENTS,
+            LegacyApp.Build.class,
+            PublishWords.Objection.class,
+            PublishWords::legacyBuild);
+    static final NodeCall<PublishWords.Build, PublishWords.Objection> PUBLISHED_START_BUILD = row(
+            "/v1/published/start-build",
             GATEWAYS,
             AGENTS,
             PublishWords.Build.class,

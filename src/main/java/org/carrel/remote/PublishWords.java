@@ -2,36 +2,18 @@ package org.carrel.remote;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.publish.Deployment;
 import org.carrel.domain.publish.Digest;
 import org.carrel.domain.publish.PublishedApp;
 import org.carrel.domain.publish.Release;
-import org.carrel.port.News;
+import org.carrel.legacy.LegacyApp;
 import org.carrel.port.PublishDesk;
 import org.carrel.trust.Peer;
 
 /// The calls about published apps, as JSON.
 final class PublishWords {
-    /// how long a call may wait for changes: there are hardly any
-    static final Duration NEWS_PATIENCE = Duration.ofMinutes(1);
-
     private PublishWords() {}
-
-    record AskChanges(String run, long position, long waitMillis) {
-        AskChanges {
-            Wire.must(run, "run");
-        }
-    }
-
-    record Changes(String nodeId, String run, long position, List<PublishedApp> apps) {
-        Changes {
-            Wire.must(nodeId, "nodeId");
-            Wire.must(run, "run");
-            Wire.must(apps, "apps");
-        }
-    }
 
     record Build(PublishedApp app, Deployment deployment) {
         Build {
@@ -61,19 +43,14 @@ final class PublishWords {
 
     record Held(boolean whole) {}
 
-    static Changes changes(NodeServer here, Peer peer, AskChanges asked) throws IOException, InterruptedException {
-        News<PublishedApp> news =
-                here.publishing().changes(asked.run(), asked.position(), bounded(asked.waitMillis(), NEWS_PATIENCE));
-        return new Changes(here.id(), news.run(), news.position(), news.items());
-    }
-
-    static Words.Nothing learn(NodeServer here, Peer peer, PublishedApp told) throws IOException, InterruptedException {
-        here.publishing().learn(told);
-        return new Words.Nothing();
-    }
-
     static Objection build(NodeServer here, Peer peer, Build asked) throws IOException, InterruptedException {
         return new Objection(here.publishing().build(asked.app(), asked.deployment()));
+    }
+
+    static Objection legacyBuild(NodeServer here, Peer peer, LegacyApp.Build asked)
+            throws IOException, InterruptedException {
+        return build(
+                here, peer, new Build(asked.app().view(), asked.deployment().current()));
     }
 
     static MaybeStatus status(NodeServer here, Peer peer, AskStatus asked) throws IOException, InterruptedException {

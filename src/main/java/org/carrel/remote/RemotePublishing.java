@@ -7,7 +7,8 @@ import org.carrel.domain.publish.Deployment;
 import org.carrel.domain.publish.Digest;
 import org.carrel.domain.publish.PublishedApp;
 import org.carrel.domain.publish.Release;
-import org.carrel.port.News;
+import org.carrel.door.ErrorResponse;
+import org.carrel.legacy.LegacyApp;
 import org.carrel.port.PublishDesk;
 
 /// Another node's part in publishing.
@@ -18,24 +19,15 @@ record RemotePublishing(RemoteNode node) implements PublishDesk {
     private static final Duration PIECE_PATIENCE = Duration.ofSeconds(30);
 
     @Override
-    public void learn(PublishedApp app) throws IOException, InterruptedException {
-        node.call(NodeCalls.PUBLISHED_LEARN, app, PATIENCE);
-    }
-
-    @Override
-    public News<PublishedApp> changes(String run, long position, Duration wait)
-            throws IOException, InterruptedException {
-        PublishWords.Changes told = node.call(
-                NodeCalls.PUBLISHED_CHANGES,
-                new PublishWords.AskChanges(run, position, wait.toMillis()),
-                wait.plus(PATIENCE));
-        return new News<>(told.run(), told.position(), told.apps());
-    }
-
-    @Override
     public Optional<String> build(PublishedApp app, Deployment deployment) throws IOException, InterruptedException {
-        return node.call(NodeCalls.PUBLISHED_BUILD, new PublishWords.Build(app, deployment), PATIENCE)
-                .why();
+        try {
+            return node.call(NodeCalls.PUBLISHED_START_BUILD, new PublishWords.Build(app, deployment), PATIENCE)
+                    .why();
+        } catch (ErrorResponse error) {
+            if (!error.isUnknownCall()) throw error;
+            return node.call(NodeCalls.PUBLISHED_BUILD, LegacyApp.Build.of(app, deployment), PATIENCE)
+                    .why();
+        }
     }
 
     @Override

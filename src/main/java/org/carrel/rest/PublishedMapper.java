@@ -33,13 +33,13 @@ final class PublishedMapper {
         return new PublishedSummary(
                 app.guid(),
                 app.app().value(),
-                app.names().value().name(),
-                app.names().value().shown(),
+                app.names().name(),
+                app.names().shown(),
                 url(app),
                 app.history().live().map(AppVersion::number).orElse(null),
                 deployments.stream().anyMatch(Deployment::runs),
                 deployments.isEmpty() ? app.created() : deployments.getFirst().at(),
-                permissions(app.permissions().value()),
+                permissions(app.permissions()),
                 isHeldBack(app));
     }
 
@@ -48,17 +48,17 @@ final class PublishedMapper {
         return new PublishedInfo(
                 app.guid(),
                 app.app().value(),
-                app.names().value().name(),
-                app.names().value().shown(),
+                app.names().name(),
+                app.names().shown(),
                 url(app),
                 app.publisher().value(),
                 app.created(),
                 history.live().map(AppVersion::number).orElse(null),
                 history.former().map(AppVersion::number).orElse(null),
                 isOffered(app),
-                permissions(app.permissions().value()),
+                permissions(app.permissions()),
                 List.copyOf(app.variables().values().keySet()),
-                app.trusted().value(),
+                app.trusted(),
                 isHeldBack(app),
                 history.versions().stream().map(it -> version(app, it)).toList(),
                 history.deployments().stream().map(it -> deployment(app, it)).toList());

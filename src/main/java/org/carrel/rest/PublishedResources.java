@@ -249,7 +249,7 @@ final class PublishedResources {
     private Answer permit(ApiCall call) throws PublishRefusal, IOException, InterruptedException {
         PublishedPermissionsRequest wanted = call.body(PublishedPermissionsRequest.class);
         PublishedApp app = named(call);
-        Permissions old = app.permissions().value();
+        Permissions old = app.permissions();
         List<String> groups = wanted.groups();
         Permissions next;
         try {

@@ -66,7 +66,6 @@ import org.carrel.remote.LegacyReplication;
 import org.carrel.remote.Neighbours;
 import org.carrel.remote.NodeServer;
 import org.carrel.remote.NoticeNews;
-import org.carrel.remote.PublishedNews;
 import org.carrel.remote.RemoteNodes;
 import org.carrel.remote.RemoteRenewal;
 import org.carrel.remote.SharedNews;
@@ -265,7 +264,7 @@ final class ClusterSide implements AutoCloseable {
             SharedNews told = open(SharedNews.ofUsers(trust.node(), lookout, doors, calls, users));
             open(new NoticeNews(trust.node(), lookout, asGateway, calls, notice));
             open(new CourseNews(trust.node(), lookout, doors, calls, courses));
-            open(new PublishedNews(trust.node(), lookout, doors, calls, here));
+
             open(new ShutOutNews(trust.node(), lookout, doors, calls, trust.shutOut()));
             Optional<WebDoor> webDoor =
                     settings.cluster().web().door() ? Optional.of(open(new WebDoor(door))) : Optional.empty();

@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.carrel.agent.Agent;
 import org.carrel.config.Settings;
 import org.carrel.domain.publish.PublishingRules;
@@ -22,8 +23,8 @@ import org.carrel.publish.DeletedAppSessions;
 import org.carrel.publish.Deployments;
 import org.carrel.publish.OtherDesks;
 import org.carrel.publish.OwnPublishDesk;
+import org.carrel.publish.PublishedAppStore;
 import org.carrel.publish.PublishedApps;
-import org.carrel.publish.PublishedBook;
 import org.carrel.publish.PublishedCatalog;
 import org.carrel.publish.ReleaseFiles;
 import org.carrel.publish.ReleaseKeeper;
@@ -43,7 +44,7 @@ final class PublishingSide implements AutoCloseable {
     private final Settings settings;
     private final InstantSource time;
     private final OtherDesks others = new OtherDesks();
-    private final PublishedBook book;
+    private final PublishedAppStore book;
     private final ArchiveStore archives;
     private final ReleaseFiles files;
     private final Toolchain toolchain;
@@ -55,6 +56,7 @@ final class PublishingSide implements AutoCloseable {
             Settings settings,
             AppCatalog ofSettings,
             Launcher launcher,
+            PublishedAppStore book,
             Function<Owner, Set<String>> groups,
             InstantSource time)
             throws IOException {
@@ -63,7 +65,7 @@ final class PublishingSide implements AutoCloseable {
         PublishingRules rules = settings.publishing();
         Path kept = Launchers.publishingDirectory(settings);
         Path unpacked = Launchers.publishedDirectory(settings);
-        book = PublishedBook.open(kept.resolve("apps"));
+        this.book = book;
         archives = new ArchiveStore(
                 kept.resolve(ARCHIVES), rules.sizeBytes(), 2 * settings.limits().diskReserveBytes());
         toolchain = LocalToolchain.open(
@@ -85,15 +87,17 @@ final class PublishingSide implements AutoCloseable {
         trial.endLeft(agent.current());
         Builds builds = new Builds(new Builds.Parts(
                 settings.node().name(), archives, files, toolchain, trial, others, settings.publishing(), time));
-        return new OwnPublishDesk(book, archives, keeper, builds);
+        return new OwnPublishDesk(archives, keeper, builds);
     }
 
     /// What users ask.
     Publishing serve(Agent agent, ClusterSide cluster, Audit audit) {
         others.join(cluster.views, cluster.nodes);
-        keeper.open(
-                new ReleaseSweep(book, archives, files, agent::directories, time),
-                new DeletedAppSessions(catalog, agent, agent));
+        DeletedAppSessions obsolete = new DeletedAppSessions(catalog, agent, agent);
+        keeper.open(new ReleaseSweep(book, archives, files, agent::directories, time), () -> {
+            obsolete.run();
+            book.tidy(cluster.isGateway());
+        });
         SharedBook shared = new SharedBook(book, others);
         Deployments deployments = open(new Deployments(new Deployments.Parts(
                 settings.node().name(), runsSessions(), shared, archives, settings.publishing(), time)));
@@ -113,7 +117,8 @@ final class PublishingSide implements AutoCloseable {
     }
 
     Troubles troubles() {
-        return keeper;
+        return () -> Stream.concat(book.present().stream(), keeper.present().stream())
+                .toList();
     }
 
     private boolean runsSessions() {

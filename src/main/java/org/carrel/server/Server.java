@@ -55,6 +55,7 @@ import org.carrel.course.CourseCatalog;
 import org.carrel.course.Courses;
 import org.carrel.domain.access.UserStatus;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.publish.AppRecord;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.UserId;
@@ -72,6 +73,7 @@ import org.carrel.ledger.AllLedgers;
 import org.carrel.ledger.AuditLog;
 import org.carrel.ledger.SessionEntries;
 import org.carrel.ledger.SessionHistory;
+import org.carrel.legacy.LegacyApps;
 import org.carrel.legacy.LegacyBridge;
 import org.carrel.notice.NoticeBoard;
 import org.carrel.notify.Notifier;
@@ -95,12 +97,14 @@ import org.carrel.port.Troubles;
 import org.carrel.port.UsageReports;
 import org.carrel.port.UserStatuses;
 import org.carrel.publish.OwnPublishDesk;
+import org.carrel.publish.PublishedAppStore;
 import org.carrel.rest.Api;
 import org.carrel.rest.NodeMapper;
 import org.carrel.rest.NodeTimeline;
 import org.carrel.rest.PortalAddress;
 import org.carrel.rest.UsageDesk;
 import org.carrel.rest.Users;
+import org.carrel.store.ReplicatedMap;
 import org.carrel.store.ReplicatedStore;
 import org.carrel.telemetry.CountingStarts;
 import org.carrel.telemetry.Metrics;
@@ -252,7 +256,10 @@ public final class Server implements AutoCloseable {
                     Launchers.agentDirectory(settings).resolve("fetches"),
                     settings.runDirectory()));
 
-            published = open(new PublishingSide(settings, sources, launcher, users::groupsOf, time));
+            ReplicatedMap<AppRecord> apps = store.map(PublishedAppStore.TYPE);
+            legacy.add(new LegacyApps(store, apps, accounts));
+            published = open(new PublishingSide(
+                    settings, sources, launcher, new PublishedAppStore(apps, accounts), users::groupsOf, time));
             courses = CourseBook.open(Launchers.portalDirectory(settings).resolve("courses"), time);
             offered = new CourseCatalog(published.catalog, courses, plugIns::warms, time);
             Optional<NodeIdentity> me = Optional.empty();

@@ -164,12 +164,20 @@ public final class ReplicatedMap<V> {
     }
 
     private void compactIfDue() {
-        if (!file.isMostlyObsolete(records.size())) return;
+        if (file.isMostlyObsolete(records.size())) compact();
+    }
+
+    /// Rewrites the file without the earlier states of the records, for example to erase a secret that was removed.
+    /// @return whether that succeeded
+    public synchronized boolean compact() {
+        if (records.isEmpty()) return true;
         forget((_, value) -> isExpired(value));
         try {
             file.rewrite(records);
+            return true;
         } catch (IOException failed) {
             log.debug("could not compact a file of the store type={}", type.name(), failed);
+            return false;
         }
     }
 

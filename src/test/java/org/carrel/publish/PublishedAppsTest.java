@@ -39,7 +39,6 @@ import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.UserId;
 import org.carrel.http.RequestId;
 import org.carrel.port.Begun;
-import org.carrel.port.News;
 import org.carrel.port.PublishRefusal;
 import org.carrel.port.Publishing;
 import org.carrel.port.Publishing.Asker;
@@ -47,6 +46,7 @@ import org.carrel.port.Publishing.Task;
 import org.carrel.support.Await;
 import org.carrel.support.CourseHouse;
 import org.carrel.support.FakeAgent;
+import org.carrel.support.Stores;
 import org.carrel.support.TarGz;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -165,9 +165,8 @@ class PublishedAppsTest {
 
         lab.gate.countDown();
         assertThat(end(1, begun).deployment().succeeded()).isTrue();
-        PublishedApp there = lab.n(1).book.all().getFirst();
-        lab.n(1).desk.learn(lab.n(2).book.all().getFirst());
-        lab.n(2).desk.learn(there);
+        lab.n(1).isCutOff = false;
+        lab.replicate();
         assertThat(lab.n(1).code(key("ada"))).isEqualTo("one");
         assertThat(lab.n(2).code(key("ada"))).isEqualTo("one");
     }
@@ -270,6 +269,7 @@ class PublishedAppsTest {
     void in_path_mode_only_who_wrote_it_gets_it_until_it_is_trusted() throws Exception {
         lab.close();
         lab = new PublishingLab(directory, 2, true);
+        at(1).create(BEN, "tides", "Tides");
         publish("one", true);
         at(1).permit(
                         BEN,
@@ -314,13 +314,16 @@ class PublishedAppsTest {
     @Test
     void a_deleted_app_is_not_brought_back_and_its_address_is_nobody_elses() throws Exception {
         at(1).setVariables(BEN, "tides", Map.of("DB", Optional.of(new SecretValue("open sesame"))));
-        PublishedApp before = publish("one", true).app();
+        publish("one", true);
+        lab.n(3).isCutOff = true;
         at(1).delete(BEN, "tides");
-        lab.n(2).desk.learn(before);
+        Stores.send(lab.n(3).store, true, lab.n(2).store, true);
+        lab.n(2).book.tidy(true);
 
         assertThat(lab.n(2).catalog.ids()).doesNotContain(TIDES);
-        assertThat(directory.resolve("n2/apps/" + before.guid() + ".json"))
-                .content()
+        assertThat(lab.disk(2).read(PublishedAppStore.TYPE.name()))
+                .singleElement()
+                .asString()
                 .doesNotContain("sesame");
         assertThat(at(2).create(CLEO, "tides", "").app().value()).isEqualTo("tides-2");
         assertThat(at(2).create(BEN, "tides", "").app()).isEqualTo(TIDES);
@@ -344,7 +347,7 @@ class PublishedAppsTest {
         Thread asking = Thread.ofPlatform().start(asked);
         Await.until("it waits, or has given up", () -> asking.getState() != Thread.State.RUNNABLE);
 
-        lab.n(2).desk.learn(made);
+        Stores.send(lab.n(1).store, true, lab.n(2).store, true);
         assertThat(asked.get()).isEqualTo(made);
     }
 
@@ -357,14 +360,13 @@ class PublishedAppsTest {
         at(1).permit(ADMIN, seen, Permissions.onlyOf(new UserId("ben")));
 
         assertThat(at(1).permit(BEN, seen, new Permissions(seen.owners(), false, owners("ada"), Set.of()))
-                        .permissions()
-                        .value())
+                        .permissions())
                 .isEqualTo(new Permissions(owners("ben"), false, owners("ada"), Set.of()));
     }
 
     @Test
     void a_node_that_hears_late_of_a_deletion_ends_the_apps_sessions() throws Exception {
-        PublishedApp app = publish("one", true).app();
+        publish("one", true);
         FakeAgent agent = lab.n(2).agent;
         agent.offer(lab.n(2).catalog.find(TIDES).orElseThrow().app(), Optional.empty());
         SessionId id = ((Begun.Granted) agent.begin(key("ada"), new RequestId("r")))
@@ -372,7 +374,10 @@ class PublishedAppsTest {
                 .id();
         agent.ready(id);
 
-        lab.n(2).desk.learn(app.delete());
+        lab.n(2).isCutOff = true;
+        at(1).delete(BEN, "tides");
+        lab.n(2).isCutOff = false;
+        lab.replicate();
         Await.until(
                 "its end", () -> !(agent.current().session(id).orElseThrow().state() instanceof SessionState.Ready));
     }
@@ -394,19 +399,86 @@ class PublishedAppsTest {
     }
 
     @Test
-    void a_node_that_was_off_is_told_all_in_parts() throws Exception {
-        for (int i = 0; i < 24; i++) at(1).create(BEN, "app" + i, "");
-        News<PublishedApp> first = lab.n(1).desk.changes("another run", 99, Duration.ZERO);
-        News<PublishedApp> second = lab.n(1).desk.changes(first.run(), first.position(), Duration.ZERO);
+    void two_apps_of_one_name_from_a_partition_get_different_addresses_that_all_nodes_agree_on() throws Exception {
+        lab.n(3).isCutOff = true;
+        PublishedApp first = at(1).create(BEN, "report", "");
+        lab.clock.advance(Duration.ofSeconds(1));
+        PublishedApp second = at(3).create(CLEO, "report", "");
+        lab.n(3).isCutOff = false;
+        lab.replicate();
 
-        assertThat(Stream.concat(first.items().stream(), second.items().stream()))
-                .hasSize(25)
-                .doesNotHaveDuplicates();
-        assertThat(lab.n(1)
-                        .desk
-                        .changes(second.run(), second.position(), Duration.ZERO)
-                        .items())
+        AppId moved = new AppId("report-" + second.guid().substring(0, 6));
+        for (int node = 1; node <= 3; node++) {
+            assertThat(at(node).find(BEN.who(), "report").guid()).isEqualTo(first.guid());
+            assertThat(at(node).find(CLEO.who(), second.guid()).app()).isEqualTo(moved);
+            assertThat(lab.n(node).book.present())
+                    .singleElement()
+                    .matches(it -> it.what().endsWith("the app of cleo has moved to /app/" + moved));
+        }
+
+        at(2).delete(BEN, "report");
+        assertThat(at(3).find(CLEO.who(), second.guid()).app())
+                .as("links to the deleted app lead nowhere")
+                .isEqualTo(moved);
+
+        at(1).upload(CLEO, second.guid(), bundle("one"));
+        at(1).deploy(CLEO, second.guid(), OptionalInt.empty(), true);
+        assertThat(lab.n(2).book.present()).isEmpty();
+    }
+
+    @Test
+    void a_newcomer_with_a_removed_owners_name_gets_nothing_and_the_app_keeps_running() throws Exception {
+        PublishedApp app = publish("one", true).app();
+        at(1).permit(BEN, app, new Permissions(owners("ben"), false, owners("ada"), Set.of()));
+        assertThat(audience().includes(BEN.who())).isTrue();
+
+        lab.accounts.replaceByNewcomer("ben");
+        assertThat(at(2).managed(BEN.who())).isEmpty();
+        assertThat(audience().includes(BEN.who())).isFalse();
+        assertThat(audience().isManagedBy(BEN.who())).isFalse();
+        assertThat(audience().includes(ADA.who())).isTrue();
+        assertThat(lab.n(2).code(key("ada"))).isEqualTo("one");
+
+        lab.accounts.replaceByNewcomer("ada");
+        assertThat(audience().includes(ADA.who())).isFalse();
+        assertThat(audience().includes(CLEO.who()))
+                .as("an empty list does not mean everybody")
+                .isFalse();
+
+        PublishedApp orphan = at(1).find(ADMIN.who(), "tides");
+        assertThat(orphan.owners()).isEmpty();
+        PublishedApp adopted = at(1).permit(ADMIN, orphan, Permissions.onlyOf(new UserId("ben")));
+        assertThat(at(3).managed(BEN.who())).containsExactly(adopted);
+        assertThat(adopted.authors())
+                .as("the newcomer has not written its code")
                 .isEmpty();
+    }
+
+    @Test
+    void on_a_full_disk_rights_can_be_taken_away_but_not_granted() throws Exception {
+        Permissions open = new Permissions(owners("ben"), false, owners("ada"), Set.of());
+        PublishedApp app = at(1).permit(BEN, publish("one", true).app(), open);
+        at(1).trust(ADMIN, "tides", true);
+        for (int node = 1; node <= 3; node++) lab.disk(node).setFull(true);
+
+        PublishedApp closed = at(1).permit(BEN, app, Permissions.onlyOf(new UserId("ben")));
+        assertThat(audience().includes(ADA.who())).isFalse();
+        assertThatThrownBy(() -> at(1).permit(BEN, closed, open)).hasMessageContaining("could not save");
+        assertThat(at(1).trust(ADMIN, "tides", false).trusted()).isFalse();
+        at(1).delete(BEN, "tides");
+        assertThat(lab.n(2).catalog.ids()).doesNotContain(TIDES);
+    }
+
+    @Test
+    void an_agent_receives_apps_but_cannot_change_them() throws Exception {
+        lab.n(3).isCutOff = true;
+        at(3).delete(BEN, "tides");
+        Stores.send(lab.n(3).store, false, lab.n(1).store, true);
+        PublishedApp added = at(1).create(BEN, "added", "");
+        Stores.send(lab.n(1).store, true, lab.n(3).store, false);
+
+        assertThat(at(1).managed(BEN.who())).hasSize(2);
+        assertThat(lab.n(3).book.all()).containsExactly(added);
     }
 
     @Test
@@ -427,9 +499,7 @@ class PublishedAppsTest {
 
         new ReleaseSweep(n1.book, n1.archives, n1.files, Set::of, later).run();
         try (Stream<Path> left = Files.walk(directory.resolve("n1"))) {
-            assertThat(left.filter(Files::isRegularFile))
-                    .singleElement()
-                    .matches(it -> it.toString().endsWith(".json"));
+            assertThat(left.filter(Files::isRegularFile)).isEmpty();
         }
     }
 

@@ -50,9 +50,12 @@ import org.carrel.port.PublishRefusal;
 import org.carrel.port.Publishing;
 import org.carrel.port.View;
 import org.carrel.port.Views;
+import org.carrel.store.ReplicatedStore;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FakeNode;
 import org.carrel.support.Members;
+import org.carrel.support.MemoryDisk;
+import org.carrel.support.Stores;
 import org.carrel.support.TarGz;
 import org.carrel.support.TestClock;
 import org.carrel.support.TestRequest;
@@ -66,10 +69,12 @@ final class PublishingLab implements AutoCloseable {
     final List<Machine> machines = new CopyOnWriteArrayList<>();
     final List<Audit.Entry> audit = new CopyOnWriteArrayList<>();
     final FakeAgent ofSettings = new FakeAgent(10);
+    final ChangingAccounts accounts = new ChangingAccounts();
     final AtomicInteger installed = new AtomicInteger();
     /// builds wait for it
     volatile CountDownLatch gate = new CountDownLatch(0);
 
+    private final Map<Integer, MemoryDisk> disks = new HashMap<>();
     private final Path directory;
     private final boolean pathMode;
 
@@ -89,6 +94,30 @@ final class PublishingLab implements AutoCloseable {
         machines.set(number - 1, new Machine(number));
     }
 
+    MemoryDisk disk(int number) {
+        return disks.computeIfAbsent(number, _ -> new MemoryDisk());
+    }
+
+    /// Between the nodes that are not cut off. Also happens before and after every request.
+    void replicate() {
+        Stores.exchange(
+                machines.stream().filter(it -> !it.isCutOff).map(it -> it.store).toArray(ReplicatedStore[]::new));
+    }
+
+    private Publishing replicating(Publishing real) {
+        return (Publishing) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Publishing.class}, (_, method, arguments) -> {
+                    replicate();
+                    try {
+                        return method.invoke(real, arguments);
+                    } catch (InvocationTargetException thrown) {
+                        throw thrown.getCause();
+                    } finally {
+                        replicate();
+                    }
+                });
+    }
+
     static Publishing.Asker asker(String user, String... groups) {
         Set<Scope> scopes = List.of(groups).contains("admin") ? Set.of(Scope.USE, Scope.ADMIN) : Set.of(Scope.USE);
         return new Publishing.Asker(
@@ -103,7 +132,8 @@ final class PublishingLab implements AutoCloseable {
 
     final class Machine implements Toolchain, Views, AutoCloseable {
         final int number;
-        final PublishedBook book;
+        final ReplicatedStore store;
+        final PublishedAppStore book;
         final ArchiveStore archives;
         final ReleaseFiles files;
         final PublishedCatalog catalog;
@@ -123,8 +153,9 @@ final class PublishingLab implements AutoCloseable {
             Path state = directory.resolve("n" + number);
             PublishingRules rules = PublishingRules.USUAL;
             NodeName name = new NodeName("n" + number);
-            OtherDesks others = new OtherDesks(Duration.ofMinutes(1));
-            book = PublishedBook.open(state.resolve("apps"));
+            OtherDesks others = new OtherDesks();
+            store = Stores.on(disk(number), clock);
+            book = new PublishedAppStore(store.map(PublishedAppStore.TYPE), accounts);
             archives = new ArchiveStore(state.resolve("archives"), 4 << 20, 0);
             files = new ReleaseFiles(state.resolve("published"), archives, clock);
             ReleaseKeeper keeper = new ReleaseKeeper(book, archives, files, this, others, true);
@@ -132,7 +163,6 @@ final class PublishingLab implements AutoCloseable {
                     new PublishedCatalog.Parts(ofSettings, book, files, keeper, this, rules, _ -> Set.of(), pathMode));
             TrialStart trial = new TrialStart(catalog, this::begin, agent, clock);
             desk = new OwnPublishDesk(
-                    book,
                     archives,
                     keeper,
                     new Builds(new Builds.Parts(name, archives, files, this, trial, others, rules, clock)));
@@ -142,7 +172,7 @@ final class PublishingLab implements AutoCloseable {
                     new DeletedAppSessions(catalog, agent, agent));
             SharedBook shared = new SharedBook(book, others);
             deployments = new Deployments(new Deployments.Parts(name, true, shared, archives, rules, clock));
-            publishing = new PublishedApps(new PublishedApps.Parts(
+            publishing = replicating(new PublishedApps(new PublishedApps.Parts(
                     shared,
                     catalog,
                     archives,
@@ -153,7 +183,7 @@ final class PublishingLab implements AutoCloseable {
                     () -> true,
                     pathMode,
                     audit::add,
-                    clock));
+                    clock)));
         }
 
         /// What a session of this key would run here.
@@ -277,6 +307,7 @@ final class PublishingLab implements AutoCloseable {
             deployments.close();
             desk.builds().close();
             desk.keeper().close();
+            store.close();
         }
     }
 

@@ -1,7 +1,6 @@
 package org.carrel.remote;
 
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -33,8 +32,6 @@ import org.carrel.door.Calls;
 import org.carrel.door.DoorLimits;
 import org.carrel.door.Lab;
 import org.carrel.port.Admission;
-import org.carrel.port.News;
-import org.carrel.port.PublishDesk;
 import org.carrel.port.Sample;
 import org.carrel.port.View;
 import org.carrel.port.ViewBoard;
@@ -61,8 +58,7 @@ public final class SimulatedNeighbours implements AutoCloseable {
         for (int i = 0; i < nodes; i++) {
             Trust trust = lab.node("s" + i, Lab.BOTH);
             ViewBoard board = lab.keep(new ViewBoard());
-            Calls calls =
-                    lab.server(trust, board, new NothingPublished(), NOBODY, lab.auth(trust, _ -> Optional.empty()));
+            Calls calls = lab.server(trust, board, new FakeNode(), NOBODY, lab.auth(trust, _ -> Optional.empty()));
             boards.add(board);
             doors.add(lab.door(trust, DoorLimits.DEFAULT, NOBODY, board, counted(calls))
                     .address());
@@ -145,19 +141,6 @@ public final class SimulatedNeighbours implements AutoCloseable {
                 return answer;
             }
         });
-    }
-
-    /// Whoever asks for news of published apps waits in vain, as at a real node; a refusal would be asked again.
-    private static final class NothingPublished extends FakeNode {
-        @Override
-        public PublishDesk publishing() {
-            return (PublishDesk) Proxy.newProxyInstance(
-                    getClass().getClassLoader(), new Class<?>[] {PublishDesk.class}, (_, method, arguments) -> {
-                        if (!method.getName().equals("changes")) throw new IOException("nothing is published here");
-                        Thread.sleep((Duration) arguments[2]);
-                        return new News<>("none", 0, List.of());
-                    });
-        }
     }
 
     @Override

@@ -11,6 +11,8 @@ import org.carrel.api.ApiWords;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.publish.LogReaders;
 import org.carrel.domain.publish.PublishedApp;
+import org.carrel.domain.publish.Variables;
+import org.carrel.domain.publish.VersionHistory;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -86,6 +88,18 @@ class PublishedLogsTest {
                 id, own.key(), own.kind(), own.demand(), own.node(), FakeAgent.NOW.minusSeconds(1), own.state());
         assertThat(LogReaders.of(app, own).names()).containsExactly("ada");
         assertThat(LogReaders.of(app, former).names()).isEmpty();
-        assertThat(LogReaders.of(app.delete(), own).names()).isEmpty();
+        PublishedApp deleted = new PublishedApp(
+                app.guid(),
+                app.id(),
+                app.publisher(),
+                app.created(),
+                app.names(),
+                app.permissions(),
+                app.authors(),
+                false,
+                Variables.NONE,
+                VersionHistory.NONE,
+                true);
+        assertThat(LogReaders.of(deleted, own).names()).isEmpty();
     }
 }

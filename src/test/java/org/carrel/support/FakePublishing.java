@@ -8,7 +8,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.carrel.domain.app.SecretValue;
+import org.carrel.domain.publish.AccountNames;
 import org.carrel.domain.publish.AppNames;
+import org.carrel.domain.publish.AppRecord;
 import org.carrel.domain.publish.AppVersion;
 import org.carrel.domain.publish.Deployment;
 import org.carrel.domain.publish.Digest;
@@ -18,8 +20,10 @@ import org.carrel.domain.publish.Release;
 import org.carrel.domain.publish.Requirements;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
+import org.carrel.port.Accounts;
 import org.carrel.port.PublishRefusal;
 import org.carrel.port.Publishing;
+import org.carrel.publish.ListedAccounts;
 
 /// One app of ada's in path mode, whose first version is live. Every upload is built at once.
 public class FakePublishing implements Publishing {
@@ -29,11 +33,21 @@ public class FakePublishing implements Publishing {
     private static final Digest DIGEST = new Digest("ab".repeat(32));
     private static final UserId ADA = new UserId("ada");
 
-    public PublishedApp app = PublishedApp.of(GUID, 1, ADA, AppNames.of("sales", "Sales", Set.of()), FakeAgent.NOW);
+    private static final AccountNames ACCOUNTS = new ListedAccounts(Accounts.BY_NAME);
+    private static final String WRITER = "fake";
+
+    private AppRecord record = AppRecord.create(
+            GUID, 1, ACCOUNTS.idOf(ADA), AppNames.of("sales", "Sales", Set.of()), FakeAgent.NOW, WRITER);
+    public PublishedApp app = record.view(ACCOUNTS);
     public boolean deleted;
 
     public FakePublishing() {
         begin(add().id(), true);
+    }
+
+    private PublishedApp keep(AppRecord next) {
+        record = next;
+        return app = next.view(ACCOUNTS);
     }
 
     private AppVersion add() {
@@ -48,20 +62,21 @@ public class FakePublishing implements Publishing {
                 7,
                 new Requirements("shiny", "", ""),
                 Optional.of(release));
-        app = app.with(app.history().with(version));
+        keep(record.with(app.history().with(version)));
         return version;
     }
 
     private Deployment begin(int version, boolean activates) {
         Deployment deployment = new Deployment(
                 "d" + app.history().deployments().size(),
+                app.history().nextSequence(),
                 version,
                 ADA,
                 app.history().nextTime(FakeAgent.NOW),
                 activates,
                 Optional.empty(),
                 new Deployment.Outcome(Deployment.State.SUCCEEDED, "", Optional.of(DIGEST)));
-        app = app.with(app.history().with(deployment));
+        keep(record.with(app.history().with(deployment)));
         return deployment;
     }
 
@@ -108,22 +123,26 @@ public class FakePublishing implements Publishing {
 
     @Override
     public PublishedApp rename(Asker asker, String which, String name, String title) {
-        return app = app.named(new AppNames(name, title, app.app()), FakeAgent.NOW);
+        return keep(record.named(new AppNames(name, title, app.app()), WRITER));
     }
 
     @Override
     public PublishedApp setVariables(Asker asker, String which, Map<String, Optional<SecretValue>> changes) {
-        return app = app.setting(changes, FakeAgent.NOW);
+        return keep(record.setting(changes, FakeAgent.NOW, WRITER));
     }
 
     @Override
-    public PublishedApp permit(Asker asker, PublishedApp seen, Permissions permissions) {
-        return app = app.permitting(permissions, FakeAgent.NOW);
+    public PublishedApp permit(Asker asker, PublishedApp seen, Permissions permissions) throws PublishRefusal {
+        try {
+            return keep(record.permitting(permissions, ACCOUNTS, WRITER));
+        } catch (IllegalArgumentException invalid) {
+            throw new PublishRefusal(400, invalid.getMessage());
+        }
     }
 
     @Override
     public PublishedApp trust(Asker asker, String which, boolean trusted) {
-        return app = app.trusting(trusted, FakeAgent.NOW);
+        return keep(record.trusting(trusted, WRITER));
     }
 
     @Override

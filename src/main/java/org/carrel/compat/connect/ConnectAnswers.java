@@ -54,7 +54,7 @@ final class ConnectAnswers {
                                 .live()
                                 .map(it -> Integer.toString(it.id()))
                                 .orElse(null))
-                .put("access_type", app.permissions().value().everybody() ? "logged_in" : "acl")
+                .put("access_type", app.permissions().everybody() ? "logged_in" : "acl")
                 .put("owner_guid", app.publisher().value())
                 .put("locked", false)
                 .put("content_url", contentUrl(app, portal));
@@ -75,8 +75,8 @@ final class ConnectAnswers {
                 .findFirst()
                 .orElse(app.created());
         return object().put("guid", app.guid())
-                .put("name", app.names().value().name())
-                .put("title", app.names().value().title())
+                .put("name", app.names().name())
+                .put("title", app.names().title())
                 .put("created_time", time(app.created()))
                 .put("last_deployed_time", time(deployed))
                 .put("dashboard_url", dashboardUrl(app, portal));

@@ -64,7 +64,7 @@ record ContentCalls(Publishing publishing) {
     private List<PublishedApp> owned(ConnectCall call, Optional<String> name) throws PublishRefusal {
         List<PublishedApp> owned = publishing.managed(call.who()).stream()
                 .filter(app -> app.owners().contains(call.who().user()))
-                .filter(app -> name.map(app.names().value().name()::equals).orElse(true))
+                .filter(app -> name.map(app.names().name()::equals).orElse(true))
                 .sorted(Comparator.comparing(
                         app -> !app.publisher().equals(call.who().user())))
                 .toList();
@@ -134,7 +134,7 @@ record ContentCalls(Publishing publishing) {
 
     private PublishedApp open(ConnectCall call, PublishedApp app, Optional<Boolean> everybody)
             throws PublishRefusal, InterruptedException {
-        Permissions now = app.permissions().value();
+        Permissions now = app.permissions();
         if (everybody.orElse(now.everybody()) == now.everybody()) return app;
         return publishing.permit(
                 call.asker(), app, new Permissions(now.owners(), !now.everybody(), now.users(), now.groups()));

@@ -91,7 +91,7 @@ record PermissionCalls(Publishing publishing) {
     }
 
     private static Stream<Grant> grants(PublishedApp app) {
-        Permissions now = app.permissions().value();
+        Permissions now = app.permissions();
         return Stream.of(
                         grants(Level.OWNER, now.owners()),
                         grants(Level.VIEWER, now.users()),
@@ -109,7 +109,7 @@ record PermissionCalls(Publishing publishing) {
         try {
             next = new Permissions(
                     users(grants, Level.OWNER),
-                    app.permissions().value().everybody(),
+                    app.permissions().everybody(),
                     users(grants, Level.VIEWER),
                     names(grants, Level.GROUP).collect(Collectors.toSet()));
         } catch (IllegalArgumentException senseless) {

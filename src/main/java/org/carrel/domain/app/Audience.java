@@ -27,6 +27,9 @@ public record Audience(
     /// before a name among the managers; no group's has a line break
     private static final String ONLY_USER = "user\n";
 
+    /// has no members, because a real group's name cannot contain a line break
+    private static final String EMPTY_GROUP = "nobody\n";
+
     public Audience {
         users = Set.copyOf(users);
         groups = Set.copyOf(groups);
@@ -41,6 +44,11 @@ public record Audience(
     /// without visitors
     public Audience(Set<UserId> users, Set<String> groups) {
         this(users, groups, Optional.empty());
+    }
+
+    /// Exactly these users and groups. Unlike with the constructor, two empty sets mean nobody.
+    public static Audience only(Set<UserId> users, Set<String> groups) {
+        return new Audience(users, users.isEmpty() && groups.isEmpty() ? Set.of(EMPTY_GROUP) : groups);
     }
 
     public Audience with(SharingRules rules) {

@@ -6,16 +6,25 @@ import java.util.Optional;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.UserId;
 
-/// Somebody's wish that a version be built, where it isn't yet, and perhaps be the live one.
-/// @param id        what clients call it, as a task
-/// @param version   its id
-/// @param at        later than all others that were known of the app: of those that succeed, the last one is live
-/// @param activates else the version is only made ready for a preview
-/// @param builder   empty where nothing had to be built, or no machine could
+/// A request to build a version, unless it is already built, and usually to make it the live version.
+/// @param id        the task ID that clients see
+/// @param sequence  higher than that of every deployment that the gateway knew. Among the deployments that succeed, the
+///                  one with the highest number decides which version is live.
+/// @param version   the version's ID
+/// @param by        only a label: the name may belong to somebody else by now
+/// @param activates false if the version is only built for a preview
+/// @param builder   empty if nothing had to be built, or if no node could build it
 public record Deployment(
-        String id, int version, UserId by, Instant at, boolean activates, Optional<NodeName> builder, Outcome outcome) {
+        String id,
+        long sequence,
+        int version,
+        UserId by,
+        Instant at,
+        boolean activates,
+        Optional<NodeName> builder,
+        Outcome outcome) {
 
-    /// Where nodes disagree, the one further down holds.
+    /// If nodes disagree, the state that is listed later wins.
     public enum State {
         RUNNING,
         FAILED,
@@ -44,10 +53,24 @@ public record Deployment(
         return outcome.state() == State.SUCCEEDED;
     }
 
-    Deployment merged(Outcome other) {
+    Deployment ended(Outcome other) {
+        return merged(new Deployment(id, sequence, version, by, at, activates, builder, other));
+    }
+
+    /// The sequence numbers differ if one copy came through an earlier version, which has only the time. That number is
+    /// always the higher one.
+    Deployment merged(Deployment other) {
         int order = Comparator.comparing(Outcome::state)
                 .thenComparing(Outcome::toString)
-                .compare(outcome, other);
-        return order >= 0 ? this : new Deployment(id, version, by, at, activates, builder, other);
+                .compare(outcome, other.outcome);
+        return new Deployment(
+                id,
+                Math.min(sequence, other.sequence),
+                version,
+                by,
+                at,
+                activates,
+                builder,
+                order >= 0 ? outcome : other.outcome);
     }
 }

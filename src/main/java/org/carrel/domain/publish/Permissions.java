@@ -9,11 +9,12 @@ import org.carrel.domain.app.Audience;
 import org.carrel.domain.user.UserId;
 
 /// Who may change a published app, and who else may open it.
-/// @param owners    1 to `MOST`
-/// @param everybody who signs in may open it
-/// @param users     who may open it, at most `MOST`
-/// @param groups    likewise
+/// @param owners    empty if all owners were removed
+/// @param everybody whether every signed-in user may open the app
+/// @param users     who may open the app
+/// @param groups    whose members may open the app
 public record Permissions(Set<UserId> owners, boolean everybody, Set<UserId> users, Set<String> groups) {
+    /// the limit for each of the three sets, checked when they are changed
     public static final int MOST = 500;
 
     private static final int GROUP_MOST = 256;
@@ -22,11 +23,6 @@ public record Permissions(Set<UserId> owners, boolean everybody, Set<UserId> use
         owners = Set.copyOf(owners);
         users = Set.copyOf(users);
         groups = Set.copyOf(groups);
-        require(!owners.isEmpty(), "an app must have at least one owner");
-        require(
-                Math.max(owners.size(), Math.max(users.size(), groups.size())) <= MOST,
-                "at most " + MOST
-                        + " entries (owners, users and groups) can be listed; use a group to include more people");
         require(
                 groups.stream().allMatch(group -> !group.isBlank() && group.length() <= GROUP_MOST),
                 "a group name must have 1 to " + GROUP_MOST + " characters");
@@ -36,7 +32,7 @@ public record Permissions(Set<UserId> owners, boolean everybody, Set<UserId> use
         return new Permissions(Set.of(publisher), false, Set.of(), Set.of());
     }
 
-    /// These, with what somebody has added and removed who saw other ones.
+    /// Applies the difference between `seen` and `wanted`, so that changes by others in the meantime are kept.
     public Permissions changed(Permissions seen, Permissions wanted) {
         return new Permissions(
                 changed(owners, seen.owners, wanted.owners),
@@ -54,6 +50,6 @@ public record Permissions(Set<UserId> owners, boolean everybody, Set<UserId> use
 
     Audience audience() {
         if (everybody) return Audience.EVERYBODY;
-        return new Audience(Stream.concat(owners.stream(), users.stream()).collect(Collectors.toSet()), groups);
+        return Audience.only(Stream.concat(owners.stream(), users.stream()).collect(Collectors.toSet()), groups);
     }
 }

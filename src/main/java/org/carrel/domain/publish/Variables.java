@@ -3,7 +3,6 @@ package org.carrel.domain.publish;
 import static org.carrel.domain.Require.require;
 
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,17 +11,21 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.carrel.domain.app.SecretValue;
+import org.carrel.domain.replication.Latest;
+import org.carrel.domain.replication.Right;
 
-/// The variables of a published app, all of them secret.
-/// @param byName one without a value was removed, and is remembered so that no node that was off brings it back
-public record Variables(Map<String, Stamped<Optional<SecretValue>>> byName) {
+/// The variables of a published app. All are secret.
+/// @param byName includes removed variables, so that a node that was off cannot bring them back
+public record Variables(Map<String, Variable> byName) {
     public static final Variables NONE = new Variables(Map.of());
     public static final int MOST = 100;
     /// of all names and values together
     public static final int CHARACTERS_MOST = 32 * 1024;
 
+    /// including removed variables
+    private static final int MAX_NAMES = 2000;
     private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,99}");
-    /// without them a session wouldn't be what it is
+    /// the variables that Carrel sets for each session
     private static final Pattern OURS =
             Pattern.compile("CARREL_.*|HOME|TMPDIR|PATH|R_LIBS|R_PROFILE_USER|PYTHONPATH|(RETICULATE|QUARTO)_PYTHON");
 
@@ -34,36 +37,67 @@ public record Variables(Map<String, Stamped<Optional<SecretValue>>> byName) {
                     "a variable name can contain only letters, digits and `_`, and cannot start with a digit");
     }
 
+    /// @param present revoked by a removal, which therefore wins over a concurrent change of the value
+    public record Variable(Latest<Setting> setting, Right present) {
+        public static final Variable UNSET =
+                new Variable(Latest.initial(new Setting(Optional.empty(), Instant.EPOCH)), Right.NEVER_GIVEN);
+
+        public Optional<SecretValue> value() {
+            return setting.value().secret().filter(_ -> present.inForce());
+        }
+
+        Variable set(Optional<SecretValue> next, Instant now, String by) {
+            return new Variable(setting.set(new Setting(next, now), by), present.set(next.isPresent(), by));
+        }
+
+        Variable merged(Variable other) {
+            return new Variable(setting.merged(other.setting), present.merged(other.present));
+        }
+    }
+
+    /// @param at is only used for the build log, and never orders changes
+    public record Setting(Optional<SecretValue> secret, Instant at) {}
+
+    public Optional<SecretValue> valueOf(String name) {
+        return byName.getOrDefault(name, Variable.UNSET).value();
+    }
+
     public SortedMap<String, SecretValue> values() {
         SortedMap<String, SecretValue> values = new TreeMap<>();
-        byName.forEach((name, one) -> one.value().ifPresent(value -> values.put(name, value)));
+        byName.forEach((name, variable) -> variable.value().ifPresent(value -> values.put(name, value)));
         return values;
     }
 
     public List<String> removedSince(Instant time) {
         return byName.entrySet().stream()
-                .filter(one ->
-                        one.getValue().value().isEmpty() && one.getValue().at() > time.toEpochMilli())
+                .filter(each -> each.getValue().value().isEmpty()
+                        && each.getValue().setting().value().at().isAfter(time))
                 .map(Map.Entry::getKey)
                 .sorted()
                 .toList();
     }
 
-    /// @param changes one without a value is removed
-    Variables with(Map<String, Optional<SecretValue>> changes, Instant now) {
-        Map<String, Stamped<Optional<SecretValue>>> next = new HashMap<>(byName);
+    /// @param changes a variable without a value is removed
+    Variables with(Map<String, Optional<SecretValue>> changes, Instant now, String by) {
+        Map<String, Variable> next = new HashMap<>(byName);
         changes.forEach((name, value) -> {
             require(
                     value.isEmpty() || !OURS.matcher(name).matches(),
                     "the variable " + name + " is set by Carrel; choose another name");
-            if (value.isPresent() || next.containsKey(name))
-                next.put(
-                        name,
-                        next.getOrDefault(name, new Stamped<>(0, Optional.empty()))
-                                .set(value, now));
+            if (!value.equals(valueOf(name)))
+                next.put(name, next.getOrDefault(name, Variable.UNSET).set(value, now, by));
         });
-        Variables changed = pruned(next);
-        Map<String, SecretValue> values = changed.values();
+        Variables changed = new Variables(next);
+        // A merge can exceed the limits, and removing variables must still work then.
+        if (changes.values().stream().anyMatch(Optional::isPresent)) changed.requireWithinLimits();
+        return changed;
+    }
+
+    private void requireWithinLimits() {
+        require(
+                byName.size() <= MAX_NAMES,
+                "an app can use at most " + MAX_NAMES + " different variable names, including removed ones");
+        Map<String, SecretValue> values = values();
         require(values.size() <= MOST, "an app can have at most " + MOST + " variables");
         int characters = 0;
         for (var one : values.entrySet()) {
@@ -71,25 +105,11 @@ public record Variables(Map<String, Stamped<Optional<SecretValue>>> byName) {
             characters += one.getKey().length() + one.getValue().value().length();
         }
         require(characters <= CHARACTERS_MOST, "the total size of an app's variables cannot exceed 32 KiB");
-        return changed;
     }
 
     Variables merged(Variables other) {
-        Map<String, Stamped<Optional<SecretValue>>> next = new HashMap<>(byName);
-        other.byName.forEach((name, value) -> next.merge(name, value, Stamped::later));
-        return pruned(next);
-    }
-
-    private static Variables pruned(Map<String, Stamped<Optional<SecretValue>>> all) {
-        all.entrySet().stream()
-                .filter(one -> one.getValue().value().isEmpty())
-                .sorted(Comparator.comparingLong((Map.Entry<String, Stamped<Optional<SecretValue>>> one) ->
-                                -one.getValue().at())
-                        .thenComparing(Map.Entry::getKey))
-                .skip(MOST)
-                .map(Map.Entry::getKey)
-                .toList()
-                .forEach(all::remove);
-        return new Variables(all);
+        Map<String, Variable> both = new HashMap<>(byName);
+        other.byName.forEach((name, variable) -> both.merge(name, variable, Variable::merged));
+        return new Variables(both);
     }
 }

@@ -9,16 +9,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.carrel.domain.user.UserId;
 
-/// The versions of a published app, and what was done with them. Which one is live is written nowhere: it follows from
-/// the deployments, so no order in which nodes hear of them makes a failed one live.
-/// @param versions    the newest first
-/// @param deployments likewise
-/// @param uploaders   of all versions, also of those that are gone
-public record VersionHistory(List<AppVersion> versions, List<Deployment> deployments, Set<UserId> uploaders) {
-    public static final VersionHistory NONE = new VersionHistory(List.of(), List.of(), Set.of());
-    /// The newest that were built stay, beside the live one and the one before it; and as many that weren't.
+/// The versions of a published app and their deployments. The live version is not stored. It follows from the
+/// deployments, so a failed version never becomes live, in whatever order the nodes receive them.
+/// @param versions    newest first
+/// @param deployments newest first
+public record VersionHistory(List<AppVersion> versions, List<Deployment> deployments) {
+    public static final VersionHistory NONE = new VersionHistory(List.of(), List.of());
+    /// How many built versions are kept, and how many unbuilt ones. The live version and its predecessor always stay.
     public static final int VERSIONS_KEPT = 10;
 
     static final int DEPLOYMENTS_KEPT = 30;
@@ -26,7 +24,6 @@ public record VersionHistory(List<AppVersion> versions, List<Deployment> deploym
     public VersionHistory {
         versions = List.copyOf(versions);
         deployments = List.copyOf(deployments);
-        uploaders = Set.copyOf(uploaders);
     }
 
     public Optional<AppVersion> version(int id) {
@@ -56,19 +53,24 @@ public record VersionHistory(List<AppVersion> versions, List<Deployment> deploym
         return versions.stream().mapToInt(AppVersion::number).max().orElse(0) + 1;
     }
 
-    /// For the next deployment, also where this machine's clock is behind.
+    public long nextSequence() {
+        return deployments.isEmpty() ? 1 : deployments.getFirst().sequence() + 1;
+    }
+
+    /// The time to show for the next deployment. It is later than all others even if this node's clock is behind,
+    /// because earlier versions order deployments by time.
     public Instant nextTime(Instant now) {
-        return deployments.isEmpty() || deployments.getFirst().at().isBefore(now)
-                ? now
-                : deployments.getFirst().at().plusMillis(1);
+        return deployments.stream()
+                .map(it -> it.at().plusMillis(1))
+                .reduce(now, (one, other) -> one.isAfter(other) ? one : other);
     }
 
     public VersionHistory with(AppVersion version) {
-        return merged(new VersionHistory(List.of(version), List.of(), Set.of(version.by())));
+        return merged(new VersionHistory(List.of(version), List.of()));
     }
 
     public VersionHistory with(Deployment deployment) {
-        return merged(new VersionHistory(List.of(), List.of(deployment), Set.of()));
+        return merged(new VersionHistory(List.of(), List.of(deployment)));
     }
 
     /// @param release what it has made, where it succeeded
@@ -76,15 +78,15 @@ public record VersionHistory(List<AppVersion> versions, List<Deployment> deploym
         List<AppVersion> built =
                 release.flatMap(made -> version(deployment.version()).map(it -> it.built(made))).stream()
                         .toList();
-        return merged(new VersionHistory(built, List.of(deployment.merged(outcome)), Set.of()));
+        return merged(new VersionHistory(built, List.of(deployment.ended(outcome))));
     }
 
-    VersionHistory merged(VersionHistory other) {
+    public VersionHistory merged(VersionHistory other) {
         List<Deployment> done = Stream.concat(deployments.stream(), other.deployments.stream())
-                .collect(Collectors.toMap(Deployment::id, it -> it, (one, two) -> one.merged(two.outcome())))
+                .collect(Collectors.toMap(Deployment::id, it -> it, Deployment::merged))
                 .values()
                 .stream()
-                .sorted(Comparator.comparing(Deployment::at)
+                .sorted(Comparator.comparingLong(Deployment::sequence)
                         .thenComparing(Deployment::id)
                         .reversed())
                 .toList();
@@ -96,26 +98,22 @@ public record VersionHistory(List<AppVersion> versions, List<Deployment> deploym
                         .thenComparingInt(AppVersion::id)
                         .reversed())
                 .toList();
-        return pruned(
-                numbered(all),
-                done,
-                Stream.concat(uploaders.stream(), other.uploaders.stream()).collect(Collectors.toSet()));
+        return pruned(all, done);
     }
 
-    /// Of two that gateways took at once, and gave one number, one gets the next. Numbers only rise, so nodes come to
-    /// agree.
-    private static List<AppVersion> numbered(List<AppVersion> newestFirst) {
+    /// Gives each version a number of its own, after two gateways have accepted uploads at the same time. This is a
+    /// change of its own and not part of merging, because its result depends on which versions a node has received.
+    public VersionHistory renumbered() {
         List<AppVersion> oldestFirst = new ArrayList<>();
-        for (AppVersion version : newestFirst.reversed())
+        for (AppVersion version : versions.reversed())
             oldestFirst.add(
                     oldestFirst.isEmpty()
                             ? version
                             : version.numberedAtLeast(oldestFirst.getLast().number() + 1));
-        return oldestFirst.reversed();
+        return new VersionHistory(oldestFirst.reversed(), deployments);
     }
 
-    private static VersionHistory pruned(
-            List<AppVersion> versions, List<Deployment> deployments, Set<UserId> uploaders) {
+    private static VersionHistory pruned(List<AppVersion> versions, List<Deployment> deployments) {
         List<Deployment> activations = lastActivations(deployments);
         List<Deployment> kept = deployments.stream()
                 .filter(it -> deployments.indexOf(it) < DEPLOYMENTS_KEPT || activations.contains(it))
@@ -128,7 +126,7 @@ public record VersionHistory(List<AppVersion> versions, List<Deployment> deploym
                     .limit(VERSIONS_KEPT)
                     .forEach(it -> needed.add(it.id()));
         return new VersionHistory(
-                versions.stream().filter(it -> needed.contains(it.id())).toList(), kept, uploaders);
+                versions.stream().filter(it -> needed.contains(it.id())).toList(), kept);
     }
 
     /// Of the live version and of the one before it.

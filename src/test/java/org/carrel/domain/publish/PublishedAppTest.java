@@ -3,7 +3,6 @@ package org.carrel.domain.publish;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,11 +11,15 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.carrel.api.Json;
+import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.publish.Deployment.Outcome;
 import org.carrel.domain.publish.Deployment.State;
 import org.carrel.domain.user.UserId;
+import org.carrel.port.Accounts;
+import org.carrel.publish.ListedAccounts;
+import org.carrel.support.MergeLaws;
 import org.junit.jupiter.api.Test;
 
 class PublishedAppTest {
@@ -24,51 +27,98 @@ class PublishedAppTest {
     private static final UserId BEN = new UserId("ben");
     private static final Digest DIGEST = new Digest("a".repeat(64));
     private static final Release RELEASE = new Release(DIGEST, DIGEST, Map.of("r", "4.2"));
-    private static final PublishedApp NEW = PublishedApp.of(
-            "c3d95cbd-0000-4000-8000-000000000001", 123456789, BEN, AppNames.of("tides", "Tides", Set.of()), NOW);
-
-    /// as it lies on the disks of those who have published
-    private static final String STORED = """
-            {"guid":"c3d95cbd-0000-4000-8000-000000000001","id":123456789,"publisher":{"value":"ben"},
-             "created":"2026-11-22T10:00:00Z",
-             "names":{"at":1795341600000,"value":{"name":"tides","title":"Tides","app":{"value":"tides"}}},
-             "permissions":{"at":1795341600000,
-               "value":{"owners":[{"value":"ben"}],"everybody":false,"users":[],"groups":[]}},
-             "trusted":{"at":1795341600000,"value":false},
-             "variables":{"byName":{"DB":{"at":1795341600000,"value":{"value":"x"}}}},
-             "history":{
-               "versions":[{"id":1,"number":1,"by":{"value":"ben"},"at":"2026-11-22T10:00:00Z","bundle":{"value":"%1$s"},
-                 "bytes":7,"requirements":{"mode":"shiny","r":"4.2.2","python":""},
-                 "release":{"files":{"value":"%1$s"},"packages":{"value":"%1$s"},"runtime":{"r":"4.2"}}}],
-               "deployments":[{"id":"d1","version":1,"by":{"value":"ben"},"at":"2026-11-22T10:00:00Z","activates":true,
-                 "builder":{"value":"n1"},"outcome":{"state":"SUCCEEDED","error":"","log":null}}],
-               "uploaders":[{"value":"ben"}]},
-             "deleted":false}""".formatted(DIGEST);
+    private static final AccountNames ACCOUNTS = new ListedAccounts(Accounts.BY_NAME);
+    private static final AppRecord NEW = AppRecord.create(
+            "c3d95cbd-0000-4000-8000-000000000001",
+            123456789,
+            ACCOUNTS.idOf(BEN),
+            AppNames.of("tides", "Tides", Set.of()),
+            NOW,
+            "a");
 
     @Test
-    void what_was_stored_opens_whole() throws Exception {
-        PublishedApp app = deployed(NEW.setting(variable("DB", "x"), NOW), 1, State.SUCCEEDED, true);
-        assertThat(Json.readAnswer(STORED.getBytes(StandardCharsets.UTF_8), PublishedApp.class))
-                .isEqualTo(app);
+    void a_record_survives_being_stored() throws Exception {
+        AppRecord app = deployed(
+                        NEW.setting(variable("DB", "x"), NOW, "a").setting(variable("OLD", "y"), NOW, "a"),
+                        1,
+                        State.SUCCEEDED,
+                        true)
+                .setting(Map.of("OLD", Optional.empty()), NOW, "a");
+        assertThat(Json.readAnswer(Json.bytes(app), AppRecord.class)).isEqualTo(app);
+        assertThat(Json.readAnswer(Json.bytes(app.view(ACCOUNTS)), PublishedApp.class))
+                .isEqualTo(app.view(ACCOUNTS));
+    }
 
-        PublishedApp removed = app.setting(Map.of("DB", Optional.empty()), NOW);
-        assertThat(Json.readAnswer(Json.bytes(removed), PublishedApp.class)).isEqualTo(removed);
+    @Test
+    void merging_obeys_the_laws() {
+        MergeLaws.check(NEW, AppRecord::merged, (app, by, random) -> switch (random.nextInt(8)) {
+            case 0 -> app.setting(variable("V", "x" + random.nextInt(3)), NOW, by);
+            case 1 -> app.setting(Map.of("V", Optional.empty()), NOW, by);
+            case 2 ->
+                app.named(
+                        new AppNames(
+                                "n" + random.nextInt(2), "T" + random.nextInt(3), new AppId("a" + random.nextInt(2))),
+                        by);
+            case 3 ->
+                app.permitting(
+                        new Permissions(
+                                Set.of(new UserId("o" + random.nextInt(2))),
+                                random.nextBoolean(),
+                                Set.of(new UserId("v" + random.nextInt(2))),
+                                Set.of("g" + random.nextInt(2))),
+                        ACCOUNTS,
+                        by);
+            case 4 -> app.trusting(random.nextBoolean(), by);
+            case 5 -> deployed(app, random.nextInt(1_000_000), State.values()[random.nextInt(4)], random.nextBoolean());
+            case 6 -> app.with(app.history().renumbered());
+            default -> random.nextInt(10) == 0 ? app.delete() : app;
+        });
+    }
+
+    @Test
+    void every_lost_right_wins_over_any_number_of_concurrent_changes() {
+        UserId cleo = new UserId("cleo");
+        Permissions open = new Permissions(Set.of(BEN, cleo), true, Set.of(new UserId("ada")), Set.of("lab"));
+        AppRecord shared =
+                NEW.permitting(open, ACCOUNTS, "a").trusting(true, "a").setting(variable("DB", "x"), NOW, "a");
+        AppRecord closed = shared.permitting(Permissions.onlyOf(BEN), ACCOUNTS, "a")
+                .trusting(false, "a")
+                .setting(Map.of("DB", Optional.empty()), NOW, "a");
+        AppRecord busy = shared;
+        for (int i = 0; i < 3; i++)
+            busy = busy.permitting(Permissions.onlyOf(BEN), ACCOUNTS, "z")
+                    .permitting(open, ACCOUNTS, "z")
+                    .trusting(false, "z")
+                    .trusting(true, "z")
+                    .setting(variable("DB", "x" + i), NOW.plusSeconds(3600), "z");
+
+        PublishedApp merged = busy.merged(closed).view(ACCOUNTS);
+        assertThat(merged.permissions()).isEqualTo(Permissions.onlyOf(BEN));
+        assertThat(merged.trusted()).isFalse();
+        assertThat(merged.variables().values()).isEmpty();
+    }
+
+    @Test
+    void a_clock_that_is_ahead_does_not_decide_which_version_is_live() {
+        AppRecord ahead = deployed(NEW, 1, State.SUCCEEDED, true, NOW.plusSeconds(86_400));
+        AppRecord twice = deployed(deployed(NEW, 2, State.SUCCEEDED, true), 3, State.SUCCEEDED, true);
+        assertThat(ahead.merged(twice).history().live().map(AppVersion::id)).contains(3);
     }
 
     @Test
     void copies_that_were_changed_apart_come_to_agree_with_each_version_under_a_number_of_its_own() {
         for (int seed = 0; seed < 200; seed++) {
             Random lot = new Random(seed);
-            List<PublishedApp> copies = new ArrayList<>(List.of(NEW, NEW, NEW));
+            List<AppRecord> copies = new ArrayList<>(List.of(NEW, NEW, NEW));
             for (int step = 1; step <= 20; step++) {
                 int at = lot.nextInt(3);
-                PublishedApp app = copies.get(at);
+                AppRecord app = copies.get(at);
                 copies.set(
                         at,
                         switch (lot.nextInt(5)) {
-                            case 0 -> app.setting(variable("V" + lot.nextInt(2), "x" + step), NOW);
-                            case 1 -> app.setting(Map.of("V0", Optional.empty()), NOW);
-                            case 2 -> app.named(new AppNames("tides", "T" + step, app.app()), NOW);
+                            case 0 -> app.setting(variable("V" + lot.nextInt(2), "x" + step), NOW, "n" + at);
+                            case 1 -> app.setting(Map.of("V0", Optional.empty()), NOW, "n" + at);
+                            case 2 -> app.named(new AppNames("tides", "T" + step, new AppId("tides")), "n" + at);
                             case 3 -> deployed(app, step, State.values()[lot.nextInt(4)], lot.nextBoolean());
                             default -> app.merged(copies.get(lot.nextInt(3)));
                         });
@@ -76,7 +126,7 @@ class PublishedAppTest {
             for (int round = 0; round < 30 && Set.copyOf(copies).size() > 1; round++)
                 for (int at = 0; at < 3; at++) copies.set(at, copies.get(at).merged(copies.get(lot.nextInt(3))));
             assertThat(Set.copyOf(copies)).as("seed %d", seed).hasSize(1);
-            assertThat(copies.getFirst().history().versions())
+            assertThat(copies.getFirst().view(ACCOUNTS).history().versions())
                     .extracting(AppVersion::number)
                     .doesNotHaveDuplicates();
         }
@@ -84,15 +134,19 @@ class PublishedAppTest {
 
     @Test
     void changes_of_different_things_at_two_gateways_both_hold() {
-        PublishedApp merged = NEW.setting(variable("A", "1"), NOW)
-                .merged(NEW.setting(variable("B", "2"), NOW).trusting(true, NOW.minusSeconds(60)));
+        AppRecord merged = NEW.setting(variable("A", "1"), NOW, "a")
+                .named(new AppNames("ebb", "Tides", new AppId("tides")), "a")
+                .merged(NEW.setting(variable("B", "2"), NOW, "b")
+                        .trusting(true, "b")
+                        .named(new AppNames("tides", "Ebb", new AppId("tides")), "b"));
         assertThat(merged.variables().values()).containsOnlyKeys("A", "B");
-        assertThat(merged.trusted().value()).as("by a clock that is behind").isTrue();
+        assertThat(merged.trusted().inForce()).isTrue();
+        assertThat(merged.labels().names()).isEqualTo(new AppNames("ebb", "Ebb", new AppId("tides")));
     }
 
     @Test
     void no_number_of_previews_and_failures_pushes_out_the_live_version_or_the_one_before() {
-        PublishedApp app = deployed(deployed(NEW, 1, State.SUCCEEDED, true), 2, State.SUCCEEDED, true);
+        AppRecord app = deployed(deployed(NEW, 1, State.SUCCEEDED, true), 2, State.SUCCEEDED, true);
         for (int i = 3; i < 100; i++) app = deployed(app, i, i % 2 == 0 ? State.FAILED : State.SUCCEEDED, i % 2 == 0);
 
         assertThat(app.history().live().map(AppVersion::number)).contains(2);
@@ -105,21 +159,22 @@ class PublishedAppTest {
     @Test
     void who_has_uploaded_stays_an_author_when_that_version_is_gone() {
         UserId cleo = new UserId("cleo");
-        PublishedApp app = NEW.permitting(new Permissions(Set.of(BEN, cleo), false, Set.of(), Set.of()), NOW)
+        AppRecord app = NEW.permitting(new Permissions(Set.of(BEN, cleo), false, Set.of(), Set.of()), ACCOUNTS, "a")
+                .withUploaders(Set.of(ACCOUNTS.idOf(cleo)))
                 .with(VersionHistory.NONE.with(new AppVersion(
                         99, 1, cleo, NOW, DIGEST, 7, new Requirements("shiny", "", ""), Optional.empty())));
         for (int i = 1; i < 20; i++) app = deployed(app, i, State.FAILED, true);
 
         assertThat(app.history().version(99)).isEmpty();
-        assertThat(app.mayShareOriginFor(cleo)).isTrue();
+        assertThat(app.view(ACCOUNTS).mayShareOriginFor(cleo)).isTrue();
     }
 
     @Test
     void variables_have_bounds_and_leave_ours_alone() {
-        assertThatThrownBy(() -> NEW.setting(variable("CARREL_SOCKET", "x"), NOW))
+        assertThatThrownBy(() -> NEW.setting(variable("CARREL_SOCKET", "x"), NOW, "a"))
                 .hasMessageContaining("set by Carrel");
-        assertThatThrownBy(() -> NEW.setting(variable("A;B", "x"), NOW)).hasMessageContaining("letters, digits");
-        assertThatThrownBy(() -> NEW.setting(variable("A", "x".repeat(40_000)), NOW))
+        assertThatThrownBy(() -> NEW.setting(variable("A;B", "x"), NOW, "a")).hasMessageContaining("letters, digits");
+        assertThatThrownBy(() -> NEW.setting(variable("A", "x".repeat(40_000)), NOW, "a"))
                 .hasMessageContaining("32 KiB");
     }
 
@@ -127,7 +182,11 @@ class PublishedAppTest {
         return Map.of(name, Optional.of(new SecretValue(value)));
     }
 
-    private static PublishedApp deployed(PublishedApp app, int id, State state, boolean activates) {
+    private static AppRecord deployed(AppRecord app, int id, State state, boolean activates) {
+        return deployed(app, id, state, activates, NOW);
+    }
+
+    private static AppRecord deployed(AppRecord app, int id, State state, boolean activates, Instant now) {
         VersionHistory history = app.history();
         AppVersion version = new AppVersion(
                 id,
@@ -139,7 +198,14 @@ class PublishedAppTest {
                 new Requirements("shiny", "4.2.2", ""),
                 Optional.empty());
         Deployment deployment = new Deployment(
-                "d" + id, id, BEN, history.nextTime(NOW), activates, Optional.of(new NodeName("n1")), Outcome.RUNNING);
+                "d" + id,
+                history.nextSequence(),
+                id,
+                BEN,
+                history.nextTime(now),
+                activates,
+                Optional.of(new NodeName("n1")),
+                Outcome.RUNNING);
         return app.with(history.with(version)
                 .with(deployment)
                 .ended(

@@ -1,0 +1,52 @@
+package org.carrel.domain.replication;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/// Counts the changes to each part of a record. A count grows with every change and with every merge that brings in a
+/// change, so it can stand in for the time stamps that earlier versions compare. Only `org.carrel.legacy` reads it.
+/// @param parts for each part, the number of changes that each writer has made
+public record ChangeCounts(Map<String, Map<String, Long>> parts) {
+    public static final ChangeCounts NONE = new ChangeCounts(Map.of());
+
+    /// stands for no writer; see [#atLeast]
+    private static final String OFFSET = "";
+
+    public ChangeCounts {
+        parts = Map.copyOf(parts);
+    }
+
+    public long of(String part) {
+        return writersOf(part).values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    public ChangeCounts increment(String part, String by) {
+        return add(part, by, 1);
+    }
+
+    /// Raises a count to the given number. Several nodes may do this at once without adding up.
+    public ChangeCounts atLeast(String part, long count) {
+        return count > of(part) ? add(part, OFFSET, count - of(part)) : this;
+    }
+
+    private ChangeCounts add(String part, String writer, long amount) {
+        long next = writersOf(part).getOrDefault(writer, 0L) + amount;
+        return merged(new ChangeCounts(Map.of(part, Map.of(writer, next))));
+    }
+
+    private Map<String, Long> writersOf(String part) {
+        return parts.getOrDefault(part, Map.of());
+    }
+
+    public ChangeCounts merged(ChangeCounts other) {
+        Map<String, Map<String, Long>> both = new HashMap<>(parts);
+        other.parts.forEach((part, writers) -> both.merge(part, writers, ChangeCounts::highest));
+        return new ChangeCounts(both);
+    }
+
+    private static Map<String, Long> highest(Map<String, Long> one, Map<String, Long> other) {
+        Map<String, Long> both = new HashMap<>(one);
+        other.forEach((writer, count) -> both.merge(writer, count, Math::max));
+        return Map.copyOf(both);
+    }
+}
