@@ -28,7 +28,7 @@ public final class CourseCatalog implements AppCatalog {
     private static final Warm NONE_USUALLY = new Warm(0, Warm.MOST, Warm.DEFAULT_TTL);
 
     private final AppCatalog ofSettings;
-    private final CourseBook book;
+    private final CourseStore book;
     private final Predicate<App> warms;
     private final InstantSource time;
     private volatile Open open = new Open(List.of(), 0, List.of());
@@ -37,7 +37,7 @@ public final class CourseCatalog implements AppCatalog {
     private record Open(List<Course> all, long second, List<Course> courses) {}
 
     /// @param warms whether an app's sessions can be started before their users are known
-    public CourseCatalog(AppCatalog ofSettings, CourseBook book, Predicate<App> warms, InstantSource time) {
+    public CourseCatalog(AppCatalog ofSettings, CourseStore book, Predicate<App> warms, InstantSource time) {
         this.ofSettings = ofSettings;
         this.book = book;
         this.warms = warms;

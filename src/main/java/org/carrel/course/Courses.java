@@ -30,7 +30,7 @@ import org.carrel.port.AppCatalog;
 /// @param inLine  who waits for room at this gateway
 /// @param isHeard whether other nodes learn of courses from this one
 public record Courses(
-        CourseBook book,
+        CourseStore book,
         AppCatalog catalog,
         Predicate<App> warms,
         Supplier<List<Principal>> people,

@@ -1,3 +1,3 @@
-/// Courses: kept on all nodes (`CourseBook`), prepared for (`CourseCatalog`), and told of before (`CoursePlanner`) and
+/// Courses: kept on all nodes (`CourseStore`), prepared for (`CourseCatalog`), and told of before (`CoursePlanner`) and
 /// after (`CourseAttendance`).
 package org.carrel.course;

@@ -11,6 +11,7 @@ import org.carrel.api.ClaimInfo;
 import org.carrel.domain.publish.Release;
 import org.carrel.legacy.LegacyApp;
 import org.carrel.legacy.LegacyApps;
+import org.carrel.legacy.LegacyCourses;
 import org.carrel.remote.NodeCall.Handler;
 import org.carrel.remote.Words.Nothing;
 import org.carrel.trust.Role;
@@ -121,8 +122,8 @@ final class NodeCalls {
             row("/v1/notice", GATEWAYS, GATEWAYS, Words.AskNotice.class, Words.NoticeNow.class, NodeServer::notice);
 
     /// planned at gateways; agents make sessions ready for them
-    static final NodeCall<CourseNews.Ask, CourseNews.Told> COURSES =
-            row("/v1/courses", ANY, GATEWAYS, CourseNews.Ask.class, CourseNews.Told.class, NodeServer::courses);
+    static final NodeCall<LegacyCourses.Request, LegacyCourses.Response> COURSES =
+            legacy(LegacyCourses.PATH, ANY, GATEWAYS, LegacyCourses.Request.class, LegacyCourses.Response.class);
 
     // published apps: gateways say what there is, and any node may have its files
     static final NodeCall<LegacyApps.AskChanges, LegacyApps.Changes> PUBLISHED_CHANGES =

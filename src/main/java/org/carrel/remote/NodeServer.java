@@ -37,7 +37,6 @@ import org.carrel.port.Node;
 import org.carrel.port.Probes;
 import org.carrel.port.PublishDesk;
 import org.carrel.port.ReplicaDesk;
-import org.carrel.port.SharedCourses;
 import org.carrel.port.SharedNotice;
 import org.carrel.port.SharedProofs;
 import org.carrel.port.SharedProofs.Fact;
@@ -86,8 +85,7 @@ public final class NodeServer implements Calls, AutoCloseable {
             SharedProofs proofs,
             SharedUsers users,
             HandOverCodes codes,
-            SharedNotice notice,
-            SharedCourses courses) {}
+            SharedNotice notice) {}
 
     public NodeServer(Parts parts) {
         this.parts = parts;
@@ -388,10 +386,6 @@ public final class NodeServer implements Calls, AutoCloseable {
         var latest = parts.notice().after(asked.at(), patience(asked.waitMillis(), NoticeNews.PATIENCE));
         return new Words.NoticeNow(
                 id(), latest.at(), latest.notice().map(NoticeInfo::of).orElse(null));
-    }
-
-    CourseNews.Told courses(Peer peer, CourseNews.Ask asked) throws InterruptedException {
-        return new CourseNews.Told(id(), parts.courses().after(asked.version(), CourseNews.PATIENCE));
     }
 
     PublishDesk publishing() throws IOException {

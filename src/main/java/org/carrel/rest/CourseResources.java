@@ -109,7 +109,7 @@ final class CourseResources {
                         .by(this::attendance));
     }
 
-    private Answer save(ApiCall call, int status, String id) throws IOException {
+    private Answer save(ApiCall call, int status, String id) throws IOException, InterruptedException {
         Course course;
         try {
             course = call.body(CourseRequest.class).course(id);
@@ -128,7 +128,7 @@ final class CourseResources {
         return ApiCall.json(status, mapper.infos(List.of(course)).getFirst());
     }
 
-    private Answer delete(ApiCall call) {
+    private Answer delete(ApiCall call) throws IOException, InterruptedException {
         Course course = changeable(call, named(call));
         courses.book().delete(course);
         note(call, course, "");

@@ -51,7 +51,6 @@ import org.carrel.port.OtherNode;
 import org.carrel.port.Peers;
 import org.carrel.port.Probes;
 import org.carrel.port.Sessions;
-import org.carrel.port.SharedCourses;
 import org.carrel.port.SharedNotice;
 import org.carrel.port.SharedUsers;
 import org.carrel.port.ShutOuts;
@@ -60,7 +59,6 @@ import org.carrel.port.Views;
 import org.carrel.remote.ClusterAdmission;
 import org.carrel.remote.ClusterCodes;
 import org.carrel.remote.ClusterSessions;
-import org.carrel.remote.CourseNews;
 import org.carrel.remote.DoorProbes;
 import org.carrel.remote.LegacyReplication;
 import org.carrel.remote.Neighbours;
@@ -158,7 +156,6 @@ final class ClusterSide implements AutoCloseable {
             LegacyBridge legacy,
             SharedUsers users,
             SharedNotice notice,
-            SharedCourses courses,
             Metrics metrics,
             Audit audit,
             InstantSource time)
@@ -176,7 +173,6 @@ final class ClusterSide implements AutoCloseable {
                         legacy,
                         users,
                         notice,
-                        courses,
                         metrics,
                         audit,
                         time)
@@ -215,7 +211,6 @@ final class ClusterSide implements AutoCloseable {
             LegacyBridge legacy,
             SharedUsers users,
             SharedNotice notice,
-            SharedCourses courses,
             Metrics metrics,
             Audit audit,
             InstantSource time)
@@ -237,18 +232,7 @@ final class ClusterSide implements AutoCloseable {
             Peers asGateway = () -> isGateway(trust) ? doors.doors() : List.of();
             Neighbours neighbours = open(new Neighbours(trust.node(), wide, lookout, asGateway, calls, statuses, time));
             NodeServer server = open(new NodeServer(new NodeServer.Parts(
-                    trust,
-                    me,
-                    here,
-                    agent,
-                    agent,
-                    store,
-                    legacy,
-                    auth.proofs(),
-                    users,
-                    auth.codes(),
-                    notice,
-                    courses)));
+                    trust, me, here, agent, agent, store, legacy, auth.proofs(), users, auth.codes(), notice)));
             trust.renewBy(new RemoteRenewal(calls, doors::doors));
             Optional<JoinServer> joins = trust.issuer()
                     .map(issuer -> new JoinServer(issuer, id -> isAlive(wide, id), () -> ownDoors(settings), audit));
@@ -263,7 +247,6 @@ final class ClusterSide implements AutoCloseable {
             SharedNews proofs = open(SharedNews.ofProofs(trust.node(), lookout, asGateway, calls, auth.proofs()));
             SharedNews told = open(SharedNews.ofUsers(trust.node(), lookout, doors, calls, users));
             open(new NoticeNews(trust.node(), lookout, asGateway, calls, notice));
-            open(new CourseNews(trust.node(), lookout, doors, calls, courses));
 
             open(new ShutOutNews(trust.node(), lookout, doors, calls, trust.shutOut()));
             Optional<WebDoor> webDoor =

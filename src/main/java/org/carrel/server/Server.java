@@ -50,10 +50,11 @@ import org.carrel.config.PoolSettings;
 import org.carrel.config.ProviderSettings;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsReport;
-import org.carrel.course.CourseBook;
 import org.carrel.course.CourseCatalog;
+import org.carrel.course.CourseStore;
 import org.carrel.course.Courses;
 import org.carrel.domain.access.UserStatus;
+import org.carrel.domain.course.CourseRecord;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.publish.AppRecord;
 import org.carrel.domain.route.Addresses;
@@ -75,6 +76,7 @@ import org.carrel.ledger.SessionEntries;
 import org.carrel.ledger.SessionHistory;
 import org.carrel.legacy.LegacyApps;
 import org.carrel.legacy.LegacyBridge;
+import org.carrel.legacy.LegacyCourses;
 import org.carrel.notice.NoticeBoard;
 import org.carrel.notify.Notifier;
 import org.carrel.page.AuthFaces;
@@ -149,7 +151,7 @@ public final class Server implements AutoCloseable {
     private final AppSources sources;
     private final PublishingSide published;
     private final Publishing publishing;
-    private final CourseBook courses;
+    private final CourseStore courses;
     /// with their files, and as courses want them
     private final AppCatalog offered;
     private final Agent agent;
@@ -260,7 +262,9 @@ public final class Server implements AutoCloseable {
             legacy.add(new LegacyApps(store, apps, accounts));
             published = open(new PublishingSide(
                     settings, sources, launcher, new PublishedAppStore(apps, accounts), users::groupsOf, time));
-            courses = CourseBook.open(Launchers.portalDirectory(settings).resolve("courses"), time);
+            ReplicatedMap<CourseRecord> planned = store.map(CourseStore.TYPE);
+            legacy.add(new LegacyCourses(store, planned));
+            courses = new CourseStore(planned);
             offered = new CourseCatalog(published.catalog, courses, plugIns::warms, time);
             Optional<NodeIdentity> me = Optional.empty();
             if (clusterKey.isPresent()) me = Optional.of(ClusterSide.identity(settings));
@@ -315,8 +319,8 @@ public final class Server implements AutoCloseable {
                     .findFirst();
             forDoor.ifPresent(forGateway::remove);
             cluster = open(ClusterSide.open(
-                    trust, settings, forDoor, agent, here, auth, statuses, store, legacy, register, notices, courses,
-                    metrics, audit, time));
+                    trust, settings, forDoor, agent, here, auth, statuses, store, legacy, register, notices, metrics,
+                    audit, time));
             placing.count(cluster.views, catalogue);
             publishing = published.serve(agent, cluster, audit);
             otherUsersFiles = new OtherUsersFiles(cluster.views, cluster.nodes, time);

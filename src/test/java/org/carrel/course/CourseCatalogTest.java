@@ -3,7 +3,6 @@ package org.carrel.course;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.carrel.support.CourseHouse.course;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +26,7 @@ class CourseCatalogTest {
     private final CourseHouse house = new CourseHouse(agent);
 
     @BeforeEach
-    void plan() throws IOException {
+    void plan() throws InterruptedException {
         agent.offer(QUIZ, Optional.empty());
         house.courses
                 .book()

@@ -3,7 +3,6 @@ package org.carrel.course;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.carrel.support.CourseHouse.course;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
@@ -90,7 +89,7 @@ class CoursePlannerTest {
     }
 
     @Test
-    void of_other_courses_those_count_that_are_there_together() throws IOException {
+    void of_other_courses_those_count_that_are_there_together() throws InterruptedException {
         open(QUIZ);
         house.courses.book().put(course("Early", "quiz", 10, TOMORROW.minusMinutes(30)));
         house.courses.book().put(course("Late", "quiz", 20, TOMORROW.plusMinutes(30)));

@@ -3,9 +3,8 @@ package org.carrel.remote;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import org.carrel.course.CourseBook;
+import org.carrel.course.CourseStore;
 import org.carrel.domain.course.Course;
 import org.carrel.door.Door;
 import org.carrel.door.DoorLimits;
@@ -14,7 +13,6 @@ import org.carrel.port.Admission;
 import org.carrel.support.Await;
 import org.carrel.support.CourseHouse;
 import org.carrel.support.FakeAgent;
-import org.carrel.support.FakeNode;
 import org.carrel.trust.Role;
 import org.carrel.trust.Trust;
 import org.junit.jupiter.api.Test;
@@ -26,24 +24,26 @@ class CoursesElsewhereTest {
         try (PeerLab lab = new PeerLab(directory)) {
             Trust gateway = lab.node("gateway", Set.of(Role.GATEWAY));
             Trust agent = lab.node("agent", Set.of(Role.AGENT));
-            Admission nobody = _ -> new Admission.Verdict.Absent();
+            CourseStore planning = new CourseStore(lab.store(gateway).map(CourseStore.TYPE));
+            CourseStore heard = new CourseStore(lab.store(agent).map(CourseStore.TYPE));
             FakeAgent views = new FakeAgent(0);
-            NodeServer server = lab.server(
+            Door door = lab.door(
                     gateway,
+                    DoorLimits.DEFAULT,
+                    _ -> new Admission.Verdict.Absent(),
                     views,
-                    new FakeNode(),
-                    nobody,
-                    lab.auth(gateway, _ -> Optional.empty()),
-                    lab.register(gateway));
-            Door door = lab.door(gateway, DoorLimits.DEFAULT, nobody, views, server);
-            CourseBook heard = lab.courses(agent);
-            lab.keep(new CourseNews(
-                    agent.node(), lab.lookout(), () -> List.of(door.address()), lab.keep(new PeerCalls(agent)), heard));
+                    lab.server(gateway, views));
+            lab.keep(new StoreReplication(
+                    agent.node(),
+                    lab.lookout(),
+                    () -> List.of(door.address()),
+                    lab.keep(new PeerCalls(agent)),
+                    lab.store(agent)));
 
             Course course = CourseHouse.course("Statistics", "quiz", 60, Duration.ZERO);
-            lab.courses(gateway).put(course);
+            planning.put(course);
             Await.until("it is known", () -> heard.all().equals(List.of(course)));
-            lab.courses(gateway).delete(course);
+            planning.delete(course);
             Await.until("it is gone", () -> heard.all().isEmpty());
         }
     }

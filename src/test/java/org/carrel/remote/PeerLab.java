@@ -14,7 +14,6 @@ import org.carrel.auth.Enrolments;
 import org.carrel.auth.ProxyClaims;
 import org.carrel.auth.UserDirectory;
 import org.carrel.auth.register.UserRegister;
-import org.carrel.course.CourseBook;
 import org.carrel.door.Door;
 import org.carrel.door.DoorLimits;
 import org.carrel.door.Lab;
@@ -37,7 +36,6 @@ import org.carrel.trust.Trust;
 
 /// Nodes of a cluster that answer each other.
 public final class PeerLab extends Lab {
-    private final Map<Trust, CourseBook> courses = new HashMap<>();
 
     private final Map<Trust, ReplicatedStore> stores = new HashMap<>();
     private final Map<Trust, LegacyBridge> bridges = new HashMap<>();
@@ -85,11 +83,6 @@ public final class PeerLab extends Lab {
         return server(trust, views, node, admission, auth, users, notices(trust));
     }
 
-    CourseBook courses(Trust trust) {
-        return courses.computeIfAbsent(
-                trust, _ -> CourseBook.open(directory.resolve("courses-" + trust.node()), InstantSource.system()));
-    }
-
     /// What a node's administrators announced.
     NoticeBoard notices(Trust trust) {
         return NoticeBoard.open(
@@ -115,8 +108,7 @@ public final class PeerLab extends Lab {
                 auth.proofs(),
                 users,
                 auth.codes(),
-                notice,
-                courses(trust))));
+                notice)));
     }
 
     /// The users of a node whom no file names.

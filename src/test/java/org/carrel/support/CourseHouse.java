@@ -1,6 +1,7 @@
 package org.carrel.support;
 
-import java.nio.file.Path;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -9,9 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.stream.Collectors;
-import org.carrel.course.CourseBook;
+import org.carrel.course.CourseStore;
 import org.carrel.course.Courses;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.course.Course;
@@ -39,8 +39,12 @@ public final class CourseHouse {
 
     public CourseHouse(AppCatalog catalog) {
         this.catalog = catalog;
-        CourseBook book = CourseBook.open(
-                Path.of("target", "courses", UUID.randomUUID().toString()).toAbsolutePath(), clock);
+        CourseStore book;
+        try {
+            book = new CourseStore(Stores.inMemory(clock).map(CourseStore.TYPE));
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
         courses = new Courses(
                 book,
                 catalog,
