@@ -389,6 +389,16 @@ class PagesInBrowserTest {
     }
 
     @Test
+    void the_cluster_page_says_when_its_list_is_incomplete() {
+        open("/cluster");
+        assertThat(page.locator(".attention")).isHidden();
+        String partial = Json.text(Map.of("items", portal.samples.nodes(), "missing", List.of("n2", "n3")));
+        page.route("**/api/v1/nodes", asked -> asked.fulfill(new Route.FulfillOptions().setBody(partial)));
+        open("/cluster");
+        assertThat(page.locator(".attention")).containsText("have not been seen since Carrel started: n2, n3.");
+    }
+
+    @Test
     void an_administrator_tells_all_users_something() {
         page.navigate(portal.url("/admin"));
         page.getByText("Post an announcement").click();
