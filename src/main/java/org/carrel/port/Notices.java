@@ -14,5 +14,5 @@ public interface Notices {
     /// @param notice empty: takes it back
     /// @throws IllegalStateException    with a sentence, where no other gateway would hear it
     /// @throws IllegalArgumentException with a sentence, when nobody would read it any more
-    void announce(Optional<Notice> notice) throws IOException;
+    void announce(Optional<Notice> notice) throws IOException, InterruptedException;
 }

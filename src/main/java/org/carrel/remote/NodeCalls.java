@@ -12,6 +12,7 @@ import org.carrel.domain.publish.Release;
 import org.carrel.legacy.LegacyApp;
 import org.carrel.legacy.LegacyApps;
 import org.carrel.legacy.LegacyCourses;
+import org.carrel.legacy.LegacyNotice;
 import org.carrel.remote.NodeCall.Handler;
 import org.carrel.remote.Words.Nothing;
 import org.carrel.trust.Role;
@@ -118,8 +119,8 @@ final class NodeCalls {
             "/v1/users/account", GATEWAYS, ANY, Words.AskAccount.class, Words.AccountNow.class, NodeServer::account);
 
     /// what an administrator announced to all users: shown by gateways
-    static final NodeCall<Words.AskNotice, Words.NoticeNow> NOTICE =
-            row("/v1/notice", GATEWAYS, GATEWAYS, Words.AskNotice.class, Words.NoticeNow.class, NodeServer::notice);
+    static final NodeCall<LegacyNotice.Request, LegacyNotice.Response> NOTICE =
+            legacy(LegacyNotice.PATH, GATEWAYS, GATEWAYS, LegacyNotice.Request.class, LegacyNotice.Response.class);
 
     /// planned at gateways; agents make sessions ready for them
     static final NodeCall<LegacyCourses.Request, LegacyCourses.Response> COURSES =

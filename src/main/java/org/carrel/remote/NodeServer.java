@@ -12,7 +12,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.api.ClaimInfo;
-import org.carrel.api.NoticeInfo;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.ClockReading;
 import org.carrel.domain.machine.NodeName;
@@ -37,7 +36,6 @@ import org.carrel.port.Node;
 import org.carrel.port.Probes;
 import org.carrel.port.PublishDesk;
 import org.carrel.port.ReplicaDesk;
-import org.carrel.port.SharedNotice;
 import org.carrel.port.SharedProofs;
 import org.carrel.port.SharedProofs.Fact;
 import org.carrel.port.SharedUsers;
@@ -84,8 +82,7 @@ public final class NodeServer implements Calls, AutoCloseable {
             LegacyBridge legacy,
             SharedProofs proofs,
             SharedUsers users,
-            HandOverCodes codes,
-            SharedNotice notice) {}
+            HandOverCodes codes) {}
 
     public NodeServer(Parts parts) {
         this.parts = parts;
@@ -380,12 +377,6 @@ public final class NodeServer implements Calls, AutoCloseable {
                 told.items().stream()
                         .map(it -> UserWords.of(letsPeopleIn ? it : it.withoutSecrets()))
                         .toList());
-    }
-
-    Words.NoticeNow notice(Peer peer, Words.AskNotice asked) throws InterruptedException {
-        var latest = parts.notice().after(asked.at(), patience(asked.waitMillis(), NoticeNews.PATIENCE));
-        return new Words.NoticeNow(
-                id(), latest.at(), latest.notice().map(NoticeInfo::of).orElse(null));
     }
 
     PublishDesk publishing() throws IOException {

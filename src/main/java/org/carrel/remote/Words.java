@@ -8,7 +8,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.carrel.api.NoticeInfo;
 import org.carrel.domain.node.Metadata;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -383,16 +382,6 @@ final class Words {
             Wire.must(node, "node");
             Wire.must(name, "name");
             Wire.must(signature, "signature");
-        }
-    }
-
-    /// @param at of the announcement that is known already
-    record AskNotice(long at, long waitMillis) {}
-
-    /// As `SharedNotice.Announced`.
-    record NoticeNow(String nodeId, long at, @Nullable NoticeInfo notice) {
-        NoticeNow {
-            Wire.must(nodeId, "nodeId");
         }
     }
 

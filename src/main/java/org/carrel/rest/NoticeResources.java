@@ -61,7 +61,7 @@ final class NoticeResources {
         return notices.shown().stream().map(NoticeInfo::of).toList();
     }
 
-    private Answer announce(ApiCall apiCall) throws IOException {
+    private Answer announce(ApiCall apiCall) throws IOException, InterruptedException {
         try {
             Notice notice = apiCall.body(NoticeInfo.class).notice();
             say(apiCall, Optional.of(notice));
@@ -71,12 +71,12 @@ final class NoticeResources {
         }
     }
 
-    private Answer takeBack(ApiCall apiCall) throws IOException {
+    private Answer takeBack(ApiCall apiCall) throws IOException, InterruptedException {
         say(apiCall, Optional.empty());
         return Answer.empty(204);
     }
 
-    private void say(ApiCall apiCall, Optional<Notice> notice) throws IOException {
+    private void say(ApiCall apiCall, Optional<Notice> notice) throws IOException, InterruptedException {
         try {
             notices.announce(notice);
         } catch (IllegalStateException unheard) {

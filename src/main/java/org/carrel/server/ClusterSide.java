@@ -51,7 +51,6 @@ import org.carrel.port.OtherNode;
 import org.carrel.port.Peers;
 import org.carrel.port.Probes;
 import org.carrel.port.Sessions;
-import org.carrel.port.SharedNotice;
 import org.carrel.port.SharedUsers;
 import org.carrel.port.ShutOuts;
 import org.carrel.port.UserStatuses;
@@ -63,7 +62,6 @@ import org.carrel.remote.DoorProbes;
 import org.carrel.remote.LegacyReplication;
 import org.carrel.remote.Neighbours;
 import org.carrel.remote.NodeServer;
-import org.carrel.remote.NoticeNews;
 import org.carrel.remote.RemoteNodes;
 import org.carrel.remote.RemoteRenewal;
 import org.carrel.remote.SharedNews;
@@ -155,7 +153,6 @@ final class ClusterSide implements AutoCloseable {
             ReplicatedStore store,
             LegacyBridge legacy,
             SharedUsers users,
-            SharedNotice notice,
             Metrics metrics,
             Audit audit,
             InstantSource time)
@@ -172,7 +169,6 @@ final class ClusterSide implements AutoCloseable {
                         store,
                         legacy,
                         users,
-                        notice,
                         metrics,
                         audit,
                         time)
@@ -210,7 +206,6 @@ final class ClusterSide implements AutoCloseable {
             ReplicatedStore store,
             LegacyBridge legacy,
             SharedUsers users,
-            SharedNotice notice,
             Metrics metrics,
             Audit audit,
             InstantSource time)
@@ -232,7 +227,7 @@ final class ClusterSide implements AutoCloseable {
             Peers asGateway = () -> isGateway(trust) ? doors.doors() : List.of();
             Neighbours neighbours = open(new Neighbours(trust.node(), wide, lookout, asGateway, calls, statuses, time));
             NodeServer server = open(new NodeServer(new NodeServer.Parts(
-                    trust, me, here, agent, agent, store, legacy, auth.proofs(), users, auth.codes(), notice)));
+                    trust, me, here, agent, agent, store, legacy, auth.proofs(), users, auth.codes())));
             trust.renewBy(new RemoteRenewal(calls, doors::doors));
             Optional<JoinServer> joins = trust.issuer()
                     .map(issuer -> new JoinServer(issuer, id -> isAlive(wide, id), () -> ownDoors(settings), audit));
@@ -246,7 +241,6 @@ final class ClusterSide implements AutoCloseable {
                     open(new LegacyReplication(lookout, records::legacyPeers, calls, trust::roles, legacy));
             SharedNews proofs = open(SharedNews.ofProofs(trust.node(), lookout, asGateway, calls, auth.proofs()));
             SharedNews told = open(SharedNews.ofUsers(trust.node(), lookout, doors, calls, users));
-            open(new NoticeNews(trust.node(), lookout, asGateway, calls, notice));
 
             open(new ShutOutNews(trust.node(), lookout, doors, calls, trust.shutOut()));
             Optional<WebDoor> webDoor =

@@ -77,6 +77,8 @@ import org.carrel.ledger.SessionHistory;
 import org.carrel.legacy.LegacyApps;
 import org.carrel.legacy.LegacyBridge;
 import org.carrel.legacy.LegacyCourses;
+import org.carrel.legacy.LegacyNotice;
+import org.carrel.notice.Announcement;
 import org.carrel.notice.NoticeBoard;
 import org.carrel.notify.Notifier;
 import org.carrel.page.AuthFaces;
@@ -307,20 +309,17 @@ public final class Server implements AutoCloseable {
             Optional<Trust> trust = Optional.empty();
             if (clusterKey.isPresent())
                 trust = Optional.of(open(ClusterSide.trust(clusterKey.get(), me.orElseThrow(), settings, time)));
-            Optional<Trust> own = trust;
-            notices = NoticeBoard.open(
-                    Launchers.portalDirectory(settings).resolve("notice"),
-                    catalogue::notices,
-                    () -> own.isEmpty() || own.get().roles().contains(Role.GATEWAY),
-                    time);
+            ReplicatedMap<Announcement> announced = store.map(Announcement.TYPE);
+            legacy.add(new LegacyNotice(store, announced));
+            notices = new NoticeBoard(announced, catalogue::notices, time);
             List<Listening> forGateway = new ArrayList<>(listening);
             Optional<Listening> forDoor = listening.stream()
                     .filter(it -> clusterKey.isPresent() && it.isAt(ClusterSide.address(settings)))
                     .findFirst();
             forDoor.ifPresent(forGateway::remove);
             cluster = open(ClusterSide.open(
-                    trust, settings, forDoor, agent, here, auth, statuses, store, legacy, register, notices, metrics,
-                    audit, time));
+                    trust, settings, forDoor, agent, here, auth, statuses, store, legacy, register, metrics, audit,
+                    time));
             placing.count(cluster.views, catalogue);
             publishing = published.serve(agent, cluster, audit);
             otherUsersFiles = new OtherUsersFiles(cluster.views, cluster.nodes, time);

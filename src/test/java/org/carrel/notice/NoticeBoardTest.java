@@ -4,29 +4,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.portal.Notice;
-import org.carrel.port.SharedNotice.Announced;
+import org.carrel.store.ReplicatedStore;
+import org.carrel.support.MemoryDisk;
+import org.carrel.support.MergeLaws;
+import org.carrel.support.Stores;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class NoticeBoardTest {
     private static final Instant NOON = Instant.parse("2026-10-09T12:00:00Z");
 
-    @TempDir
-    private Path directory;
-
+    private final MemoryDisk disk = new MemoryDisk();
     private Instant now = NOON;
     private List<Notice> ofSettings = List.of();
 
-    private NoticeBoard board() {
-        return NoticeBoard.open(directory.resolve("notice"), () -> ofSettings, () -> true, () -> now);
+    private NoticeBoard board() throws IOException {
+        return board(Stores.on(disk, () -> now));
+    }
+
+    private NoticeBoard board(ReplicatedStore store) throws IOException {
+        return new NoticeBoard(store.map(Announcement.TYPE), () -> ofSettings, () -> now);
     }
 
     private static Notice notice(String text, Optional<Instant> from, Optional<Instant> until) {
@@ -38,7 +39,7 @@ class NoticeBoardTest {
     }
 
     @Test
-    void a_notice_is_shown_from_its_beginning_to_its_end() {
+    void a_notice_is_shown_from_its_beginning_to_its_end() throws Exception {
         ofSettings = List.of(
                 notice("later", Optional.of(NOON.plusSeconds(60)), Optional.empty()),
                 notice("soon over", Optional.empty(), Optional.of(NOON.plusSeconds(60))));
@@ -49,7 +50,7 @@ class NoticeBoardTest {
     }
 
     @Test
-    void what_was_announced_stands_first_and_outlives_a_restart() throws IOException {
+    void what_was_announced_stands_first_and_outlives_a_restart() throws Exception {
         ofSettings = List.of(always("of the settings"));
         board().announce(Optional.of(always("announced")));
         assertThat(board().shown()).containsExactly(always("announced"), always("of the settings"));
@@ -58,7 +59,7 @@ class NoticeBoardTest {
     }
 
     @Test
-    void what_would_be_over_already_replaces_nothing() throws IOException {
+    void what_would_be_over_already_replaces_nothing() throws Exception {
         NoticeBoard board = board();
         board.announce(Optional.of(always("before")));
         assertThatThrownBy(() -> board.announce(Optional.of(notice("late", Optional.empty(), Optional.of(NOON)))))
@@ -68,38 +69,45 @@ class NoticeBoardTest {
     }
 
     @Test
-    void the_later_announcement_holds_whichever_is_heard_first_and_whatever_a_clock_says() throws IOException {
+    void two_announcements_at_the_same_moment_settle_and_the_next_one_wins_whatever_a_clock_says() throws Exception {
+        ReplicatedStore one = Stores.inMemory(() -> now);
+        ReplicatedStore other = Stores.inMemory(() -> now);
+        NoticeBoard here = board(one);
+        NoticeBoard there = board(other);
+        here.announce(Optional.of(always("here")));
+        there.announce(Optional.of(always("there")));
+        Stores.exchange(one, other);
+        assertThat(here.shown()).hasSize(1).isEqualTo(there.shown());
+
+        now = NOON.minusSeconds(3600);
+        here.announce(Optional.of(always("next")));
+        Stores.exchange(one, other);
+        assertThat(there.shown()).containsExactly(always("next"));
+    }
+
+    @Test
+    void merging_obeys_the_laws() {
+        MergeLaws.check(
+                Announcement.NONE,
+                Announcement::merged,
+                (record, by, random) ->
+                        record.set(Optional.of(always("n" + random.nextInt(3))).filter(_ -> random.nextBoolean()), by));
+    }
+
+    @Test
+    void a_notice_can_be_withdrawn_on_a_full_disk() throws Exception {
         NoticeBoard board = board();
-        board.learn(new Announced(NOON.plusSeconds(3600).toEpochMilli(), Optional.of(always("from a fast clock"))));
-        board.learn(new Announced(NOON.toEpochMilli(), Optional.of(always("older"))));
-        assertThat(board.shown()).containsExactly(always("from a fast clock"));
-        board.announce(Optional.of(always("news")));
-        assertThat(board.shown()).containsExactly(always("news"));
+        board.announce(Optional.of(always("announced")));
+        disk.setFull(true);
+        board.announce(Optional.empty());
+        assertThat(board.shown()).isEmpty();
     }
 
     @Test
-    void who_asks_for_news_hears_them_at_once() throws Exception {
-        NoticeBoard board = board();
-        assertThat(board.after(0, Duration.ZERO)).isEqualTo(Announced.NOTHING);
-        Thread.ofVirtual().start(() -> {
-            try {
-                board.announce(Optional.of(always("news")));
-            } catch (IOException unwritten) {
-                throw new AssertionError(unwritten);
-            }
-        });
-        assertThat(board.after(0, Duration.ofMinutes(1)).notice()).contains(always("news"));
-    }
-
-    @Test
-    void a_broken_file_is_no_reason_not_to_start() throws IOException {
-        Files.writeString(directory.resolve("notice"), "{\"at\":7,\"notice\":{\"text\":\"\"}}");
-        assertThat(board().shown()).isEmpty();
-    }
-
-    @Test
-    void nothing_is_announced_where_nobody_would_hear_it() {
-        NoticeBoard unheard = NoticeBoard.open(directory.resolve("notice"), List::of, () -> false, () -> now);
+    void nothing_is_announced_where_nobody_would_hear_it() throws Exception {
+        ReplicatedStore agent = Stores.inMemory(() -> now);
+        agent.joinCluster(() -> false);
+        NoticeBoard unheard = board(agent);
         assertThatThrownBy(() -> unheard.announce(Optional.of(always("x"))))
                 .hasMessageContaining("post the announcement on a node that does");
     }

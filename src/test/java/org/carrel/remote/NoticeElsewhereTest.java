@@ -1,6 +1,7 @@
 package org.carrel.remote;
 
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,12 +10,11 @@ import org.carrel.door.Door;
 import org.carrel.door.DoorLimits;
 import org.carrel.door.Lab;
 import org.carrel.door.PeerCalls;
+import org.carrel.notice.Announcement;
 import org.carrel.notice.NoticeBoard;
-import org.carrel.port.Admission;
 import org.carrel.port.Admission.Verdict;
 import org.carrel.support.Await;
 import org.carrel.support.FakeAgent;
-import org.carrel.support.FakeNode;
 import org.carrel.trust.Trust;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,29 +25,18 @@ class NoticeElsewhereTest {
         try (PeerLab lab = new PeerLab(directory)) {
             Trust here = lab.node("here", Lab.BOTH);
             Trust there = lab.node("there", Lab.BOTH);
-            NoticeBoard announcing = lab.notices(here);
-            NoticeBoard hearing = lab.notices(there);
-            Admission nobody = _ -> new Verdict.Absent();
+            NoticeBoard announcing =
+                    new NoticeBoard(lab.store(here).map(Announcement.TYPE), List::of, InstantSource.system());
+            NoticeBoard hearing =
+                    new NoticeBoard(lab.store(there).map(Announcement.TYPE), List::of, InstantSource.system());
             FakeAgent agent = new FakeAgent(0);
-            Door door = lab.door(
-                    here,
-                    DoorLimits.DEFAULT,
-                    nobody,
-                    agent,
-                    lab.server(
-                            here,
-                            agent,
-                            new FakeNode(),
-                            nobody,
-                            lab.auth(here, _ -> Optional.empty()),
-                            lab.register(here),
-                            announcing));
-            lab.keep(new NoticeNews(
+            Door door = lab.door(here, DoorLimits.DEFAULT, _ -> new Verdict.Absent(), agent, lab.server(here, agent));
+            lab.keep(new StoreReplication(
                     there.node(),
                     lab.lookout(),
                     () -> List.of(door.address()),
                     lab.keep(new PeerCalls(there)),
-                    hearing));
+                    lab.store(there)));
             Notice notice =
                     new Notice("Maintenance at 18:00", Map.of(), Notice.Kind.INFO, Optional.empty(), Optional.empty());
             announcing.announce(Optional.of(notice));

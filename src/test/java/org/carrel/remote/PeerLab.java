@@ -19,12 +19,10 @@ import org.carrel.door.DoorLimits;
 import org.carrel.door.Lab;
 import org.carrel.door.PeerCalls;
 import org.carrel.legacy.LegacyBridge;
-import org.carrel.notice.NoticeBoard;
 import org.carrel.port.Admission;
 import org.carrel.port.Admission.Verdict;
 import org.carrel.port.Audit;
 import org.carrel.port.Node;
-import org.carrel.port.SharedNotice;
 import org.carrel.port.SharedUsers;
 import org.carrel.port.UserStatuses;
 import org.carrel.port.Views;
@@ -80,23 +78,6 @@ public final class PeerLab extends Lab {
     }
 
     NodeServer server(Trust trust, Views views, Node node, Admission admission, Auth auth, SharedUsers users) {
-        return server(trust, views, node, admission, auth, users, notices(trust));
-    }
-
-    /// What a node's administrators announced.
-    NoticeBoard notices(Trust trust) {
-        return NoticeBoard.open(
-                directory.resolve("notice-" + trust.node()), List::of, () -> true, InstantSource.system());
-    }
-
-    NodeServer server(
-            Trust trust,
-            Views views,
-            Node node,
-            Admission admission,
-            Auth auth,
-            SharedUsers users,
-            SharedNotice notice) {
         return keep(new NodeServer(new NodeServer.Parts(
                 trust,
                 FakeAgent.NODE,
@@ -107,8 +88,7 @@ public final class PeerLab extends Lab {
                 legacy(trust),
                 auth.proofs(),
                 users,
-                auth.codes(),
-                notice)));
+                auth.codes())));
     }
 
     /// The users of a node whom no file names.
