@@ -9,14 +9,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.carrel.api.CourseRequest;
 import org.carrel.api.Json;
 import org.carrel.domain.course.CourseRecord;
 import org.carrel.domain.replication.ChangeCounts;
 import org.carrel.store.Batch;
-import org.carrel.store.Cursor;
 import org.carrel.store.ReplicatedMap;
 import org.carrel.store.ReplicatedStore;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +28,6 @@ public final class LegacyCourses implements LegacyState, LegacyCall<LegacyCourse
     private static final Path FILE = Path.of("portal", "courses");
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final int MAX_COURSES_PER_RESPONSE = 500;
-    private static final Pattern VERSION = Pattern.compile("(.*):([0-9]{1,18})");
     private static final Logger log = LoggerFactory.getLogger(LegacyCourses.class);
 
     private final ReplicatedStore store;
@@ -101,17 +97,12 @@ public final class LegacyCourses implements LegacyState, LegacyCall<LegacyCourse
 
     @Override
     public Response answer(Caller caller, Request question) throws InterruptedException {
-        Matcher version = VERSION.matcher(question.version());
-        Cursor after =
-                version.matches() ? new Cursor(version.group(1), Long.parseLong(version.group(2))) : Cursor.START;
-        Batch<ReplicatedStore.Key> batch =
-                store.changedKeys(List.of(courses), after, MAX_COURSES_PER_RESPONSE, MAX_WAIT);
+        Batch<ReplicatedStore.Key> batch = store.changedKeys(
+                List.of(courses), CursorText.parse(question.version()), MAX_COURSES_PER_RESPONSE, MAX_WAIT);
         List<Revision> revisions = batch.changes().stream()
                 .flatMap(each -> courses.get(each.key()).map(record -> exported(each.key(), record)).stream())
                 .toList();
-        return new Response(
-                caller.me().value(),
-                new Edition(batch.next().run() + ":" + batch.next().position(), revisions));
+        return new Response(caller.me().value(), new Edition(CursorText.of(batch.next()), revisions));
     }
 
     private static Revision exported(String id, CourseRecord record) {

@@ -13,6 +13,7 @@ import org.carrel.legacy.LegacyApp;
 import org.carrel.legacy.LegacyApps;
 import org.carrel.legacy.LegacyCourses;
 import org.carrel.legacy.LegacyNotice;
+import org.carrel.legacy.LegacyRevokedNodes;
 import org.carrel.remote.NodeCall.Handler;
 import org.carrel.remote.Words.Nothing;
 import org.carrel.trust.Role;
@@ -241,8 +242,8 @@ final class NodeCalls {
 
     // the cluster itself
 
-    static final NodeCall<Words.AskShutOut, Words.ShutOut> SHUT_OUT =
-            row("/v1/shut-out", ANY, ANY, Words.AskShutOut.class, Words.ShutOut.class, NodeServer::shutOut);
+    static final NodeCall<LegacyRevokedNodes.Request, LegacyRevokedNodes.Response> SHUT_OUT = legacy(
+            LegacyRevokedNodes.PATH, ANY, ANY, LegacyRevokedNodes.Request.class, LegacyRevokedNodes.Response.class);
     /// what a node is in the cluster
     static final NodeCall<ClaimInfo, ClaimInfo> CLAIM =
             row("/v1/claim", ANY, ANY, ClaimInfo.class, ClaimInfo.class, NodeServer::claim);

@@ -50,7 +50,6 @@ import org.carrel.store.ReplicatedStore;
 import org.carrel.trust.Issuer;
 import org.carrel.trust.Peer;
 import org.carrel.trust.Role;
-import org.carrel.trust.ShutOutList;
 import org.carrel.trust.Trust;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -395,19 +394,6 @@ public final class NodeServer implements Calls, AutoCloseable {
 
     private static MaybeText maybe(Optional<String> text) {
         return new MaybeText(text.orElse(null));
-    }
-
-    /// The whole list, when it is another than the one that was told before.
-    Words.ShutOut shutOut(Peer peer, Words.AskShutOut asked) throws InterruptedException {
-        List<ShutOutList.Word> words =
-                parts.trust().shutOut().after(asked.digest(), patience(asked.waitMillis(), ShutOutNews.PATIENCE));
-        return new Words.ShutOut(
-                id(),
-                ShutOutList.digestOf(words),
-                words.stream()
-                        .map(word -> new Words.ShutOutWord(
-                                word.node().value(), word.name(), word.at(), word.out(), word.signature()))
-                        .toList());
     }
 
     /// A node speaks for itself only.

@@ -360,31 +360,6 @@ final class Words {
         }
     }
 
-    /// @param digest of the list that was told before
-    record AskShutOut(String digest, long waitMillis) {
-        AskShutOut {
-            Wire.must(digest, "digest");
-        }
-    }
-
-    /// @param words all of them
-    record ShutOut(String nodeId, String digest, List<ShutOutWord> words) {
-        ShutOut {
-            Wire.must(nodeId, "nodeId");
-            Wire.must(digest, "digest");
-            Wire.must(words, "words");
-        }
-    }
-
-    /// as `ShutOutList.Word`
-    record ShutOutWord(String node, String name, long at, boolean out, String signature) {
-        ShutOutWord {
-            Wire.must(node, "node");
-            Wire.must(name, "name");
-            Wire.must(signature, "signature");
-        }
-    }
-
     record Promise(String session, String challenge, String sealed) {
         Promise {
             Wire.must(session, "session");

@@ -40,6 +40,7 @@ import org.carrel.gateway.restart.Listening;
 import org.carrel.gateway.restart.Sockets;
 import org.carrel.ledger.Books;
 import org.carrel.legacy.LegacyBridge;
+import org.carrel.legacy.LegacyRevokedNodes;
 import org.carrel.port.Admission;
 import org.carrel.port.Audit;
 import org.carrel.port.DoorUrl;
@@ -65,7 +66,6 @@ import org.carrel.remote.NodeServer;
 import org.carrel.remote.RemoteNodes;
 import org.carrel.remote.RemoteRenewal;
 import org.carrel.remote.SharedNews;
-import org.carrel.remote.ShutOutNews;
 import org.carrel.remote.StoreReplication;
 import org.carrel.store.ReplicatedStore;
 import org.carrel.telemetry.Metrics;
@@ -213,6 +213,7 @@ final class ClusterSide implements AutoCloseable {
         this.settings = settings;
         try {
             NodeName me = settings.node().name();
+            legacy.add(new LegacyRevokedNodes(store, trust.shutOut().keepIn(store), trust.shutOut()));
             PeerCalls calls = open(new PeerCalls(trust));
             ClusterViews wide = open(new ClusterViews(agent));
             ScheduledExecutorService lookout = Executors.newSingleThreadScheduledExecutor(
@@ -242,7 +243,6 @@ final class ClusterSide implements AutoCloseable {
             SharedNews proofs = open(SharedNews.ofProofs(trust.node(), lookout, asGateway, calls, auth.proofs()));
             SharedNews told = open(SharedNews.ofUsers(trust.node(), lookout, doors, calls, users));
 
-            open(new ShutOutNews(trust.node(), lookout, doors, calls, trust.shutOut()));
             Optional<WebDoor> webDoor =
                     settings.cluster().web().door() ? Optional.of(open(new WebDoor(door))) : Optional.empty();
             RemoteNodes others = new RemoteNodes(calls, neighbours, wide);

@@ -79,6 +79,10 @@ final class RecordFile<V> {
         unsaved = Optional.empty();
     }
 
+    boolean isEmpty() {
+        return lines == 0;
+    }
+
     boolean isMostlyObsolete(int records) {
         return lines > 2 * records + SPARE_LINES;
     }

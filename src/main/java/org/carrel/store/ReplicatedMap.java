@@ -170,7 +170,7 @@ public final class ReplicatedMap<V> {
     /// Rewrites the file without the earlier states of the records, for example to erase a secret that was removed.
     /// @return whether that succeeded
     public synchronized boolean compact() {
-        if (records.isEmpty()) return true;
+        if (file.isEmpty()) return true;
         forget((_, value) -> isExpired(value));
         try {
             file.rewrite(records);

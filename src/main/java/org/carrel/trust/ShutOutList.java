@@ -2,56 +2,48 @@ package org.carrel.trust;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.Signature;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
-import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 import org.carrel.domain.machine.NodeId;
-import org.carrel.file.AtomicFile;
+import org.carrel.store.NodeGroup;
+import org.carrel.store.RecordType;
+import org.carrel.store.ReplicatedMap;
+import org.carrel.store.ReplicatedStore;
+import org.carrel.store.WriteRefused;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Which nodes no other one lets in any more. Each word about a node is signed by the cluster's key, so that a
-/// node without it can neither shut others out nor let one in again; of two words about one node the later
-/// counts. Nodes tell each other their whole lists. Any thread.
+/// The nodes that have been revoked. Every revocation and re-admission is signed with the cluster key, so any node may
+/// pass them on, but only a node with the key can make them. A change takes effect at once, even on a full disk.
 ///
-/// The file `shut-out` in the node's directory, 0600, a line for each node, at most `MOST`:
-///
-///     <node id> <when, milliseconds since 1970> out|in <signature, Base64> <name>
-///
-/// What changes holds at once, and after any restart.
+/// The list is empty until [#keepIn] is called, which must happen before the node accepts peers.
 public final class ShutOutList {
-    public static final int MOST = 256;
-    /// after that a word may make room for another: the certificate it is about has ended
-    static final Duration NEEDED = Certificates.NODE_LIFE.plusDays(10);
+    /// including nodes that were admitted again
+    static final int MAX_NODES = 1_000;
 
     private static final Logger log = LoggerFactory.getLogger(ShutOutList.class);
-    private static final String FILE = "shut-out";
-    private static final int NAME_MOST = 63;
+    private static final int MAX_NAME_LENGTH = 63;
+    private static final String ALGORITHM = "SHA256withECDSA";
 
-    /// What was said of one node last.
-    /// @param name      it had when it was said, for people
-    /// @param at        milliseconds since 1970, later than any word before
-    /// @param out       false: it is let in again
-    /// @param signature Base64, of the cluster's key: SHA256withECDSA
+    /// A revocation or a re-admission.
+    /// @param name      the node's name at that time, for display
+    /// @param at        in milliseconds since 1970. Only earlier versions order words by it.
+    /// @param out       false for a re-admission
+    /// @param signature in Base64
     public record Word(NodeId node, String name, long at, boolean out, String signature) {
         public Word {
-            if (!name.matches("[a-z0-9-]{1," + NAME_MOST + "}"))
+            if (!name.matches("[a-z0-9-]{1," + MAX_NAME_LENGTH + "}"))
                 throw new IllegalArgumentException("invalid node name");
             if (!signature.matches("[A-Za-z0-9+/=]{1,200}")) throw new IllegalArgumentException("invalid signature");
         }
@@ -59,220 +51,150 @@ public final class ShutOutList {
         public Instant since() {
             return Instant.ofEpochMilli(at);
         }
-
-        private String line() {
-            return node + " " + at + " " + (out ? "out" : "in") + " " + signature + " " + name + "\n";
-        }
     }
 
-    private final Path file;
     private final ClusterKey key;
     private final InstantSource time;
-    /// one after the other, so that each is later than the one before
-    private final Object saying = new Object();
     private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
-    private volatile Map<NodeId, Word> words = Map.of();
+    private final Map<NodeId, Word> words = new ConcurrentHashMap<>();
+    private volatile Optional<ReplicatedMap<NodeRevocations>> records = Optional.empty();
     private volatile long version;
 
-    private ShutOutList(Path file, ClusterKey key, InstantSource time) {
-        this.file = file;
+    ShutOutList(ClusterKey key, InstantSource time) {
         this.key = key;
         this.time = time;
     }
 
-    /// @throws IOException when the file is damaged; the message says what to do
-    static ShutOutList open(Path directory, ClusterKey key, InstantSource time) throws IOException {
-        ShutOutList list = new ShutOutList(directory.resolve(FILE), key, time);
-        if (!Files.exists(list.file, LinkOption.NOFOLLOW_LINKS)) return list;
-        Map<NodeId, Word> read = new TreeMap<>(Comparator.comparing(NodeId::value));
-        for (String line : new String(SecretFiles.read(list.file), StandardCharsets.US_ASCII)
-                .lines()
-                .toList()) {
-            Word word = list.parsed(line);
-            if (list.isSigned(word)) read.put(word.node(), word);
-            else
-                log.warn(
-                        "ignored a node revocation that was not signed with this cluster's key node_id={}",
-                        word.node());
+    /// Loads the list from the store, and follows its changes.
+    /// @throws IOException if the file is damaged; the message says what to do
+    public ReplicatedMap<NodeRevocations> keepIn(ReplicatedStore store) throws IOException {
+        ReplicatedMap<NodeRevocations> map =
+                store.map(RecordType.of("revoked-nodes", NodeRevocations.class, NodeRevocations::merged, MAX_NODES)
+                        .writtenBy(NodeGroup.ALL_NODES)
+                        .readBy(NodeGroup.ALL_NODES)
+                        .validIf(this::isSigned)
+                        .failingOnDamage());
+        int stored = map.all().size();
+        map.forget((node, record) -> !isSigned(node, record));
+        if (map.all().size() < stored) {
+            log.warn(
+                    "ignored node revocations that were not signed with this cluster's key count={}",
+                    stored - map.all().size());
+            map.compact();
         }
-        list.words = Map.copyOf(read);
-        return list;
+        map.subscribe((_, record) -> record.current().ifPresent(this::apply));
+        records = Optional.of(map);
+        return map;
     }
 
-    private Word parsed(String line) throws IOException {
-        String[] parts = line.split(" ", -1);
-        try {
-            if (parts.length != 5 || !parts[2].matches("out|in"))
-                throw new IllegalArgumentException("expected five fields");
-            return new Word(new NodeId(parts[0]), parts[4], Long.parseLong(parts[1]), parts[2].equals("out"), parts[3]);
-        } catch (IllegalArgumentException damaged) {
-            throw new IOException(
-                    file + " is damaged; delete it, and this node will fetch the list of revoked nodes from its peers",
-                    damaged);
-        }
+    private void apply(Word word) {
+        boolean wasOut = isOut(word.node());
+        words.put(word.node(), word);
+        if (wasOut == word.out()) return;
+        version++;
+        log.warn(
+                word.out() ? "node revoked node_id={} node={}" : "node revocation lifted node_id={} node={}",
+                word.node(),
+                word.name());
+        watchers.forEach(Runnable::run);
     }
 
     public boolean isOut(NodeId node) {
-        Word word = words.get(node);
-        return word != null && word.out();
+        return wordFor(node).filter(Word::out).isPresent();
     }
 
-    /// rises with every change, after it
+    /// The word that is in force for this node.
+    public Optional<Word> wordFor(NodeId node) {
+        return Optional.ofNullable(words.get(node));
+    }
+
+    /// Increases after every revocation and re-admission.
     long version() {
         return version;
     }
 
-    /// all words, of those that are in again too
+    /// One for each node, including nodes that were admitted again.
     public Collection<Word> words() {
-        return words.values();
+        return List.copyOf(words.values());
     }
 
-    /// Tells two lists apart.
-    public static String digestOf(Collection<Word> words) {
-        StringBuilder text = new StringBuilder();
-        words.stream()
-                .sorted(Comparator.comparing(word -> word.node().value()))
-                .forEach(word -> text.append(word.line()));
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256")
-                            .digest(text.toString().getBytes(StandardCharsets.US_ASCII)))
-                    .substring(0, 16);
-        } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException(impossible); // every Java has SHA-256
-        }
-    }
-
-    /// Whether this node can say who is shut out: it has the cluster's private key.
+    /// Whether this node has the cluster's private key.
     public boolean canSay() {
         return key.canSign();
     }
 
-    /// Shuts a node out, or lets it in again.
-    /// @throws IllegalStateException when this node can't, or the list is full
-    /// @throws IOException           when it can't be written down; it holds all the same until the end
+    /// Revokes a node, or admits it again.
+    /// @throws IllegalStateException if this node lacks the private key, or the list is full
     public Word say(NodeId node, String name, boolean out) throws IOException {
-        synchronized (saying) {
-            Word before = words.get(node);
-            Word word = signed(node, name, Math.max(time.millis(), before == null ? 0 : before.at() + 1), out);
-            if (!take(List.of(word)))
-                throw new IllegalStateException("the list of revoked nodes can have at most " + MOST + " entries");
-            return word;
+        ReplicatedMap<NodeRevocations> map = records.orElseThrow();
+        NodeRevocations known = map.get(node.value()).orElse(NodeRevocations.NONE);
+        Word word = signed(node, name, Math.max(time.millis(), known.latestTime() + 1), out);
+        String id = UUID.randomUUID().toString();
+        List<String> lifts = out ? List.of() : known.inForce();
+        NodeRevocations.Entry entry =
+                new NodeRevocations.Entry(word, lifts, Optional.of(sign(textOf(id, word, lifts))));
+        try {
+            map.enforce(node.value(), _ -> new NodeRevocations(Map.of(id, entry)));
+        } catch (WriteRefused full) {
+            throw new IllegalStateException(
+                    "the list of revoked nodes can have at most " + MAX_NODES + " entries", full);
         }
+        return word;
     }
 
     Word signed(NodeId node, String name, long at, boolean out) throws IOException {
+        return new Word(node, name, at, out, sign(textOf(node, name, at, out)));
+    }
+
+    private String sign(String text) throws IOException {
         try {
-            Signature signing = Signature.getInstance("SHA256withECDSA");
+            Signature signing = Signature.getInstance(ALGORITHM);
             signing.initSign(key.key());
-            signing.update(text(node, name, at, out));
-            return new Word(node, name, at, out, Base64.getEncoder().encodeToString(signing.sign()));
+            signing.update(text.getBytes(StandardCharsets.UTF_8));
+            return Base64.getEncoder().encodeToString(signing.sign());
         } catch (GeneralSecurityException broken) {
             throw new IOException("could not sign the node revocation: " + broken.getMessage(), broken);
         }
     }
 
-    /// Takes over what another node told; what is known already, or was said before, changes nothing.
-    /// @throws IllegalArgumentException when one isn't signed by the cluster's key; then none is taken
-    /// @throws IOException              when it can't be written down; it holds all the same until the end
-    public void learn(Collection<Word> told) throws IOException {
-        List<Word> news = told.stream().filter(this::isNews).toList();
-        if (told.size() > MOST) throw new IllegalArgumentException("received more than " + MOST + " node revocations");
-        for (Word word : news)
-            if (!isSigned(word))
-                throw new IllegalArgumentException(
-                        "the revocation entry for " + word.node() + " is not signed with the cluster key");
-        if (!take(news))
-            log.error(
-                    "could not apply all node revocations, because the"
-                            + " list of revoked nodes is full max_entries={}",
-                    MOST);
+    private boolean isSigned(String node, NodeRevocations record) {
+        return !record.entries().isEmpty()
+                && record.entries().entrySet().stream()
+                        .allMatch(each -> each.getValue().word().node().value().equals(node)
+                                && isSigned(each.getKey(), each.getValue()));
     }
 
-    private boolean isNews(Word word) {
-        Word before = words.get(word.node());
-        return before == null || word.at() > before.at();
+    private boolean isSigned(String id, NodeRevocations.Entry entry) {
+        Word word = entry.word();
+        return verifies(textOf(word.node(), word.name(), word.at(), word.out()), word.signature())
+                && entry.signature()
+                        .map(signature -> verifies(textOf(id, word, entry.lifts()), signature))
+                        .orElseGet(() -> entry.lifts().isEmpty() && id.equals(NodeRevocations.idOfUnordered(word)));
     }
 
-    /// @return false when there was no room for one
-    private boolean take(List<Word> news) throws IOException {
-        boolean room = true;
-        synchronized (this) {
-            Map<NodeId, Word> next = new TreeMap<>(Comparator.comparing(NodeId::value));
-            next.putAll(words);
-            for (Word word : news) {
-                if (!isNews(word)) continue;
-                if (!next.containsKey(word.node()) && next.size() >= MOST && !makeRoom(next)) {
-                    room = false;
-                    continue;
-                }
-                next.put(word.node(), word);
-                log.warn(
-                        word.out() ? "node revoked node_id={} node={}" : "node revocation lifted node_id={} node={}",
-                        word.node(),
-                        word.name());
-            }
-            if (next.equals(words)) return room;
-            words = Map.copyOf(next);
-            version++;
-            try {
-                write(next.values());
-            } finally {
-                notifyAll();
-            }
-        }
-        watchers.forEach(Runnable::run);
-        return room;
-    }
-
-    private boolean makeRoom(Map<NodeId, Word> full) {
-        Instant needless = time.instant().minus(NEEDED);
-        Optional<Word> oldest = full.values().stream()
-                .min(Comparator.comparingLong(Word::at))
-                .filter(word -> word.since().isBefore(needless));
-        oldest.ifPresent(word -> full.remove(word.node()));
-        return oldest.isPresent();
-    }
-
-    private void write(Collection<Word> all) throws IOException {
-        StringBuilder text = new StringBuilder();
-        all.forEach(word -> text.append(word.line()));
-        AtomicFile.replace(file, text.toString().getBytes(StandardCharsets.US_ASCII));
-    }
-
-    private boolean isSigned(Word word) {
+    private boolean verifies(String text, String signature) {
         try {
-            Signature check = Signature.getInstance("SHA256withECDSA");
+            Signature check = Signature.getInstance(ALGORITHM);
             check.initVerify(key.certificate().getPublicKey());
-            check.update(text(word.node(), word.name(), word.at(), word.out()));
-            return check.verify(Base64.getDecoder().decode(word.signature()));
-        } catch (GeneralSecurityException | IllegalArgumentException nonsense) {
+            check.update(text.getBytes(StandardCharsets.UTF_8));
+            return check.verify(Base64.getDecoder().decode(signature));
+        } catch (GeneralSecurityException | IllegalArgumentException _) {
             return false;
         }
     }
 
-    /// No certificate begins like that.
-    private static byte[] text(NodeId node, String name, long at, boolean out) {
-        return ("carrel shut-out 1 " + node + " " + at + " " + (out ? "out " : "in ") + name)
-                .getBytes(StandardCharsets.US_ASCII);
+    /// The prefix keeps these signatures apart from those of certificates.
+    private static String textOf(NodeId node, String name, long at, boolean out) {
+        return "carrel shut-out 1 " + node + " " + at + " " + (out ? "out " : "in ") + name;
     }
 
-    /// Returns when the list is another than this, or the patience is over.
-    /// @param digest of it
-    public List<Word> after(String digest, Duration patience) throws InterruptedException {
-        long deadline = System.nanoTime() + patience.toNanos();
-        synchronized (this) {
-            long left = patience.toNanos();
-            while (digestOf(words.values()).equals(digest) && left > 0) {
-                wait(left / 1_000_000, (int) (left % 1_000_000));
-                left = deadline - System.nanoTime();
-            }
-            return new ArrayList<>(words.values());
-        }
+    private static String textOf(String id, Word word, List<String> lifts) {
+        return "carrel shut-out 2 " + word.signature() + " " + id
+                + lifts.stream().map(lifted -> " " + lifted).collect(Collectors.joining());
     }
 
-    /// @param watcher run after each change, by whoever changed it
-    /// @return ends it
+    /// @param watcher runs after each revocation and re-admission, and must not block
+    /// @return removes the watcher
     public Runnable watch(Runnable watcher) {
         watchers.add(watcher);
         return () -> watchers.remove(watcher);

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /// The certificate has the roles this node was opened with. After they have changed it is made anew at once; where
 /// another node has to sign it the old one goes on until then, and roles it wasn't invited for are refused.
 ///
-/// Files below the node's directory, all 0600: `id`, `certificate.pem` (key and certificate), `shut-out`.
+/// Files below the node's directory, all 0600: `id`, `certificate.pem` (key and certificate).
 public final class Trust implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Trust.class);
     private static final Duration LOOK = Duration.ofMinutes(1);
@@ -61,7 +61,7 @@ public final class Trust implements AutoCloseable {
         this.roles = Set.copyOf(roles);
         this.time = time;
         Instant now = time.instant();
-        this.shutOut = ShutOutList.open(directory, key, time);
+        this.shutOut = new ShutOutList(key, time);
         var kept = Credentials.read(directory, key, identity.id());
         if (key.canSign())
             this.credentials = kept.isPresent() && !isDue(kept.get(), now)

@@ -12,7 +12,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.session.SessionId;
@@ -56,6 +55,7 @@ class ShutOutTest {
         deciding = lab.node("deciding", Lab.BOTH);
         other = lab.node("other", Lab.BOTH);
         bad = lab.node("bad", Lab.BOTH);
+        for (Trust node : List.of(deciding, other, bad)) node.shutOut().keepIn(lab.store(node));
     }
 
     @AfterEach
@@ -94,7 +94,7 @@ class ShutOutTest {
 
     private void news(Trust node, InetSocketAddress... doors) {
         PeerCalls calls = lab.keep(new PeerCalls(node));
-        lab.keep(new ShutOutNews(node.node(), lab.lookout(), () -> List.of(doors), calls, node.shutOut()));
+        lab.keep(new StoreReplication(node.node(), lab.lookout(), () -> List.of(doors), calls, lab.store(node)));
     }
 
     private static String ask(PeerCalls calls, Door door) throws IOException, InterruptedException {
@@ -135,12 +135,11 @@ class ShutOutTest {
     @Test
     void a_node_that_was_away_hears_of_it_and_holds_to_it_after_a_restart() throws Exception {
         deciding.shutOut().say(bad.node(), "n3", true);
-        CountDownLatch writtenDown = new CountDownLatch(1); // it holds before that
-        other.shutOut().watch(writtenDown::countDown);
         news(other, door(deciding).address());
-        assertThat(writtenDown.await(20, TimeUnit.SECONDS)).isTrue();
-        assertThat(other.shutOut().isOut(bad.node())).isTrue();
+        Await.until("the other node has received it", () -> other.shutOut().isOut(bad.node()));
+        lab.store(other).close(); // waits for the write
         Trust again = lab.node("other", Lab.BOTH);
+        again.shutOut().keepIn(lab.store(again));
         Door door = door(again);
         assertThatThrownBy(() -> ask(lab.keep(new PeerCalls(bad)), door)).isInstanceOf(IOException.class);
         Await.until("it is counted", () -> again.refusals().count(Cause.SHUT_OUT) == 1);

@@ -8,17 +8,24 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 import org.carrel.domain.machine.NodeId;
+import org.carrel.store.ReplicatedMap;
+import org.carrel.store.ReplicatedStore;
+import org.carrel.support.MemoryDisk;
+import org.carrel.support.MergeLaws;
+import org.carrel.support.Stores;
 import org.carrel.support.TestClock;
 import org.carrel.trust.PeerRefusals.Cause;
 import org.carrel.trust.ShutOutList.Word;
@@ -35,6 +42,9 @@ class ShutOutListTest {
     private Path temp;
 
     private final TestClock clock = new TestClock();
+    private final Map<String, MemoryDisk> disks = new HashMap<>();
+    private final Map<ShutOutList, ReplicatedStore> stores = new HashMap<>();
+    private final Map<ShutOutList, ReplicatedMap<NodeRevocations>> records = new HashMap<>();
     private final List<Trust> opened = new ArrayList<>();
 
     @BeforeEach
@@ -45,12 +55,33 @@ class ShutOutListTest {
     @AfterEach
     void close() {
         opened.forEach(Trust::close);
+        stores.values().forEach(ReplicatedStore::close);
     }
 
     private Trust node(String name) throws IOException {
-        Trust trust = Trust.open(temp.resolve("key"), temp.resolve(name), Role.ALL, clock);
+        return node(name, temp.resolve("key"));
+    }
+
+    private Trust node(String name, Path key) throws IOException {
+        Trust trust = Trust.open(key, temp.resolve(name), Role.ALL, clock);
         opened.add(trust);
+        ReplicatedStore store = Stores.on(disk(name), clock);
+        stores.put(trust.shutOut(), store);
+        records.put(trust.shutOut(), trust.shutOut().keepIn(store));
         return trust;
+    }
+
+    private MemoryDisk disk(String name) {
+        return disks.computeIfAbsent(name, _ -> new MemoryDisk());
+    }
+
+    /// As between nodes that are only agents.
+    private void send(ShutOutList from, ShutOutList to) {
+        Stores.send(stores.get(from), false, stores.get(to), false);
+    }
+
+    private NodeRevocations recordIn(ShutOutList list) {
+        return records.get(list).get(BAD.value()).orElse(NodeRevocations.NONE);
     }
 
     private ShutOutList list(String name) throws IOException {
@@ -58,20 +89,58 @@ class ShutOutListTest {
     }
 
     @Test
-    void what_was_said_last_counts_wherever_it_was_said_and_after_a_restart() throws Exception {
+    void a_revocation_and_a_re_admission_reach_other_nodes_and_survive_a_restart() throws Exception {
         ShutOutList one = list("one");
         ShutOutList two = list("two");
-        Word out = one.say(BAD, "n3", true);
-        two.learn(one.words());
+        one.say(BAD, "n3", true);
+        send(one, two);
         assertThat(two.isOut(BAD)).isTrue();
         assertThat(list("two").isOut(BAD)).as("from its disk").isTrue();
-        Word in = two.say(BAD, "n3", false);
-        assertThat(in.at()).as("the clock stood still").isGreaterThan(out.at());
-        one.learn(List.of(in));
-        one.learn(List.of(out));
-        assertThat(one.isOut(BAD)).as("an old word brings nothing back").isFalse();
-        assertThat(ShutOutList.digestOf(one.words())).isEqualTo(ShutOutList.digestOf(two.words()));
+        two.say(BAD, "n3", false);
+        send(one, two);
+        assertThat(two.isOut(BAD)).as("an old copy brings nothing back").isFalse();
+        send(two, one);
+        assertThat(one.words()).isEqualTo(two.words());
         assertThat(list("one").isOut(BAD)).isFalse();
+    }
+
+    @Test
+    void a_revocation_wins_over_a_concurrent_re_admission_with_a_later_time() throws Exception {
+        ShutOutList one = list("one");
+        ShutOutList two = list("two");
+        one.say(BAD, "n3", true);
+        clock.advance(Duration.ofHours(1));
+        for (int i = 0; i < 2; i++) {
+            two.say(BAD, "n3", true);
+            two.say(BAD, "n3", false);
+        }
+        send(one, two);
+        send(two, one);
+        assertThat(one.isOut(BAD)).isTrue();
+        assertThat(two.isOut(BAD)).isTrue();
+    }
+
+    @Test
+    void a_revocation_takes_effect_on_a_full_disk() throws Exception {
+        ShutOutList one = list("one");
+        ShutOutList two = list("two");
+        disks.values().forEach(disk -> disk.setFull(true));
+        AtomicInteger notified = new AtomicInteger();
+        two.watch(notified::incrementAndGet);
+        one.say(BAD, "n3", true);
+        send(one, two);
+        assertThat(one.isOut(BAD)).isTrue();
+        assertThat(two.isOut(BAD)).isTrue();
+        assertThat(notified).as("so that open connections are closed").hasValue(1);
+    }
+
+    @Test
+    void merging_obeys_the_laws() {
+        MergeLaws.check(
+                NodeRevocations.NONE,
+                NodeRevocations::merged,
+                (record, _, random) -> record.merged(NodeRevocations.unordered(
+                        new Word(BAD, "n3", random.nextInt(4), random.nextBoolean(), "A" + random.nextInt(3)))));
     }
 
     @Test
@@ -84,13 +153,25 @@ class ShutOutListTest {
                 new Word(BAD, "n3", out.at() + 1, false, out.signature()),
                 new Word(BAD, "n4", out.at() + 1, true, out.signature()),
                 new Word(BAD, "n3", out.at() + 1, false, "AAAA"))) {
-            assertThatIllegalArgumentException().isThrownBy(() -> list.learn(List.of(forged)));
+            records.get(list).merge(Map.of(forged.node().value(), NodeRevocations.unordered(forged)));
             assertThat(list.words()).containsExactly(out);
         }
+        ShutOutList two = list("two");
+        two.say(BAD, "n3", false);
+        var admission = List.copyOf(recordIn(two).entries().entrySet()).getFirst();
+        for (Optional<String> signature : List.of(admission.getValue().signature(), Optional.<String>empty())) {
+            var widened = new NodeRevocations.Entry(
+                    admission.getValue().word(), recordIn(list).inForce(), signature);
+            for (String id : List.of(admission.getKey(), NodeRevocations.idOfUnordered(widened.word())))
+                records.get(list).merge(Map.of(BAD.value(), new NodeRevocations(Map.of(id, widened))));
+        }
+        assertThat(list.isOut(BAD))
+                .as("a re-admission cannot be made to lift another revocation")
+                .isTrue();
+
         Path other = temp.resolve("other");
         ClusterKey.make(other, new ClusterName("lab"), clock.instant());
-        Trust moved = Trust.open(other, temp.resolve("one"), Role.ALL, clock);
-        opened.add(moved);
+        Trust moved = node("one", other);
         assertThat(moved.shutOut().words()).as("of another cluster").isEmpty();
     }
 
@@ -106,12 +187,11 @@ class ShutOutListTest {
         var welcome = (Issuer.Admitted.Welcome)
                 issuer.admit(token.id(), token.secret(), newcomer.node(), _ -> false, newcomer.request());
         newcomer.settle(welcome.certificate(), welcome.cluster(), welcome.secret(), doors, temp.resolve("key2"));
-        Trust joined = Trust.open(temp.resolve("key2"), temp.resolve("joined"), Role.ALL, clock);
-        opened.add(joined);
+        Trust joined = node("joined", temp.resolve("key2"));
         assertThat(joined.shutOut().canSay()).isFalse();
         assertThatThrownBy(() -> joined.shutOut().say(BAD, "n3", true)).isInstanceOf(IllegalStateException.class);
         inviting.shutOut().say(BAD, "n3", true);
-        joined.shutOut().learn(inviting.shutOut().words());
+        send(inviting.shutOut(), joined.shutOut());
         assertThat(joined.shutOut().isOut(BAD)).isTrue();
         inviting.shutOut().say(joined.node(), "n4", true);
         Peer itself = Peer.of(joined.certificate()).orElseThrow();
@@ -126,47 +206,34 @@ class ShutOutListTest {
     }
 
     @Test
-    void the_list_is_bounded_and_only_what_nobody_needs_any_more_makes_room() throws Exception {
+    void the_list_is_bounded_and_no_revocation_expires() throws Exception {
         ShutOutList list = list("one");
-        List<Word> most = new ArrayList<>();
-        for (int i = 0; i < ShutOutList.MOST; i++)
-            most.add(list.signed(new NodeId("%016x".formatted(1_000 + i)), "n" + i, clock.millis(), true));
-        list.learn(most);
+        for (int i = 0; i < ShutOutList.MAX_NODES; i++)
+            list.say(new NodeId("%016x".formatted(1_000 + i)), "n" + i, true);
+        clock.advance(Duration.ofDays(1000));
         assertThatThrownBy(() -> list.say(BAD, "n3", true)).isInstanceOf(IllegalStateException.class);
-        assertThat(list.isOut(BAD)).isFalse();
-        clock.advance(ShutOutList.NEEDED.plusSeconds(1));
-        list.say(BAD, "n3", true);
-        assertThat(list.isOut(BAD)).isTrue();
-        assertThat(list.words()).hasSize(ShutOutList.MOST);
-        assertThat(list("one").words()).as("it can be read again").hasSize(ShutOutList.MOST);
+        assertThat(list.words()).hasSize(ShutOutList.MAX_NODES).allMatch(Word::out);
     }
 
     @Test
     void a_damaged_file_keeps_the_node_from_starting() throws Exception {
         list("one").say(BAD, "n3", true);
-        Path file = temp.resolve("one/shut-out");
-        Files.writeString(file, Files.readString(file).substring(0, 30));
-        assertThatIOException().isThrownBy(() -> list("one")).withMessageContaining("damaged; delete it");
+        disk("one")
+                .replace(
+                        "revoked-nodes",
+                        List.of(disk("one").read("revoked-nodes").getFirst().substring(0, 30)));
+        assertThatIOException().isThrownBy(() -> list("one")).withMessageContaining("is damaged");
     }
 
     @Test
-    void who_waits_for_news_and_who_watches_is_told_at_once() throws Exception {
+    void a_watcher_is_notified_until_it_is_removed() throws Exception {
         ShutOutList list = list("one");
-        AtomicInteger told = new AtomicInteger();
-        Runnable over = list.watch(told::incrementAndGet);
-        String before = ShutOutList.digestOf(list.words());
-        assertThat(list.after(before, Duration.ZERO)).isEmpty();
-        Thread.ofVirtual().start(() -> {
-            try {
-                list.say(BAD, "n3", true);
-            } catch (IOException impossible) {
-                throw new IllegalStateException(impossible);
-            }
-        });
-        assertThat(list.after(before, Duration.ofSeconds(20))).hasSize(1);
-        over.run();
+        AtomicInteger notified = new AtomicInteger();
+        Runnable remove = list.watch(notified::incrementAndGet);
+        list.say(BAD, "n3", true);
+        remove.run();
         list.say(BAD, "n3", false);
-        assertThat(told).hasValueLessThan(2);
+        assertThat(notified).hasValue(1);
     }
 
     @Test
