@@ -55,8 +55,11 @@ class HouseTest {
             Map.entry(
                     "gateway", Set.of("domain", "api", "http", "port", "trust", "door", "auth", "telemetry", "config")),
             Map.entry("front", Set.of("domain", "port", "trust", "door")),
-            Map.entry("rest", Set.of("domain", "api", "http", "port", "auth", "course", "telemetry", "config")),
-            Map.entry("page", Set.of("file", "domain", "api", "http", "port", "auth", "telemetry", "config", "rest")),
+            Map.entry(
+                    "rest", Set.of("store", "domain", "api", "http", "port", "auth", "course", "telemetry", "config")),
+            Map.entry(
+                    "page",
+                    Set.of("store", "file", "domain", "api", "http", "port", "auth", "telemetry", "config", "rest")),
             Map.entry("compat", Set.of("domain", "api", "http", "port")),
             Map.entry("placement", Set.of("domain", "http", "port")),
             Map.entry("home", Set.of("store", "file", "domain", "http", "port")),

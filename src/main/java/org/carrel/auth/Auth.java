@@ -14,13 +14,14 @@ import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 import org.carrel.http.Header;
 import org.carrel.http.RequestHead;
+import org.carrel.port.Accounts;
 import org.carrel.port.Audit;
 import org.carrel.port.HandOverCodes;
-import org.carrel.port.SharedProofs;
-import org.carrel.port.SharedProofs.Fact;
+import org.carrel.store.ReplicatedStore;
 
-/// Everything about who is asking, opened together. Files below its directory, all 0600: `key`, `revoked`, `tokens`.
-public final class Auth implements AutoCloseable {
+/// Everything about who is asking, opened together. Its directory holds the signing `key`. Tokens and sign-outs
+/// are in the replicated store.
+public final class Auth {
     private final Revocations revocations;
     private final Tokens tokens;
     private final SignIn signIn;
@@ -31,16 +32,18 @@ public final class Auth implements AutoCloseable {
     private final FrameSignIn frames;
     private final PortalCookie portal;
     private final VisitorCookie visitors;
-    private final Proofs proofs;
+
     private final Codes codes;
     private final Signer signer;
     private final Confirmations confirmations;
-    private final EndedInvitations endedInvitations;
+    private final GroupInvitations groupInvitations;
     private final UserDirectory userDirectory;
     private final InstantSource clock;
 
     private Auth(
             Path directory,
+            ReplicatedStore store,
+            Accounts accounts,
             Optional<byte[]> shared,
             UserDirectory userDirectory,
             List<Authenticator> ways,
@@ -53,11 +56,9 @@ public final class Auth implements AutoCloseable {
         signer = shared.map(own::sharing).orElse(own);
         this.userDirectory = userDirectory;
         this.clock = clock;
-        NewsLog<Fact> log = new NewsLog<>(clock);
-        tokens = Tokens.open(directory.resolve("tokens"), clock, log);
-        revocations = Revocations.open(directory.resolve("revoked"), clock, log);
-        proofs = new Proofs(log, revocations, tokens, clock);
-        endedInvitations = new EndedInvitations(tokens, clock);
+        tokens = new Tokens(store, accounts, clock);
+        revocations = new Revocations(store, clock);
+        groupInvitations = new GroupInvitations(store, clock);
         codes = new Codes(clock);
         portal = new PortalCookie(signer, clock);
         OriginCookie origins = new OriginCookie(signer, clock);
@@ -80,15 +81,32 @@ public final class Auth implements AutoCloseable {
     /// @param audit     hears of every attempt to sign in
     /// @throws IOException when a file can't be read or written; the message says what to do
     public static Auth open(
-            Path directory, UserDirectory userDirectory, List<Authenticator> ways, InstantSource clock, Audit audit)
+            Path directory,
+            ReplicatedStore store,
+            UserDirectory userDirectory,
+            List<Authenticator> ways,
+            InstantSource clock,
+            Audit audit)
             throws IOException {
-        return open(directory, Optional.empty(), userDirectory, ways, Enrolments.NONE, ProxyClaims.NONE, clock, audit);
+        return open(
+                directory,
+                store,
+                Accounts.BY_NAME,
+                Optional.empty(),
+                userDirectory,
+                ways,
+                Enrolments.NONE,
+                ProxyClaims.NONE,
+                clock,
+                audit);
     }
 
     /// @param shared 32 bytes that all nodes of a cluster have: who signed in at one is signed in at all
     /// @param proxies that have signed people in
     public static Auth open(
             Path directory,
+            ReplicatedStore store,
+            Accounts accounts,
             Optional<byte[]> shared,
             UserDirectory userDirectory,
             List<Authenticator> ways,
@@ -100,7 +118,7 @@ public final class Auth implements AutoCloseable {
         if (!Files.isDirectory(directory))
             Files.createDirectories(
                     directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        return new Auth(directory, shared, userDirectory, ways, enrolments, proxies, clock, audit);
+        return new Auth(directory, store, accounts, shared, userDirectory, ways, enrolments, proxies, clock, audit);
     }
 
     /// The same for those who prove elsewhere who they are.
@@ -134,8 +152,8 @@ public final class Auth implements AutoCloseable {
         return confirmations;
     }
 
-    public EndedInvitations endedInvitations() {
-        return endedInvitations;
+    public GroupInvitations groupInvitations() {
+        return groupInvitations;
     }
 
     /// What it signs, all gateways believe.
@@ -151,9 +169,8 @@ public final class Auth implements AutoCloseable {
         return handOver;
     }
 
-    /// What other nodes of a cluster must hear, and what they told.
-    public SharedProofs proofs() {
-        return proofs;
+    public Revocations revocations() {
+        return revocations;
     }
 
     /// For sessions of this node.
@@ -163,7 +180,7 @@ public final class Auth implements AutoCloseable {
 
     /// the cookie of a new sign-in
     public Header welcome(Account account, RequestHead head) {
-        return portal.begin(account, Secrets.random(), head.scheme());
+        return portal.begin(account, revocations.newSignInId(account.user(), Optional.empty()), head.scheme());
     }
 
     /// the same, for somebody whose account has just changed
@@ -230,10 +247,5 @@ public final class Auth implements AutoCloseable {
     private Optional<String> promise(HandOverCodes at, Optional<SignedIn> who, SessionId session, String challenge)
             throws IOException, InterruptedException {
         return who.isEmpty() ? Optional.empty() : handOver.promise(at, who.get(), session, challenge);
-    }
-
-    @Override
-    public void close() throws IOException {
-        revocations.close();
     }
 }

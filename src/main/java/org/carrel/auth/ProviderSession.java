@@ -31,10 +31,6 @@ final class ProviderSession {
                 .substring(0, PROXY_MARK);
     }
 
-    static String newLogin(Optional<String> mark) {
-        return Secrets.random() + mark.orElse("");
-    }
-
     static Optional<String> markOf(String login) {
         return login.length() == OWN + MARK ? Optional.of(login.substring(OWN)) : Optional.empty();
     }

@@ -174,7 +174,7 @@ public final class ProviderSignIn {
         }
         return switch (signIn.vouched(vouched.claims(), vouched.refreshToken().map(sealer::seal), head)) {
             case Enrolled.As(var account) -> {
-                String login = ProviderSession.newLogin(mark(attempt, vouched));
+                String login = revocations.newSignInId(account.user(), mark(attempt, vouched));
                 List<Header> cookies = cookies(account, attempt, vouched, login, head);
                 // behind #, which browsers send to nobody
                 String confirmed =

@@ -80,7 +80,8 @@ public final class ProxySignIn {
                     case Enrolled.As(var account) ->
                         new Attempt.Welcome(portal.begin(
                                 account,
-                                ProviderSession.newLogin(Optional.of(ProviderSession.mark(claims.get()))),
+                                revocations.newSignInId(
+                                        account.user(), Optional.of(ProviderSession.mark(claims.get()))),
                                 head.scheme()));
                     case Enrolled.Refused(var word, var why) -> new Attempt.Refused(word, why);
                 });

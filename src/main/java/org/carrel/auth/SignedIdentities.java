@@ -201,7 +201,13 @@ public final class SignedIdentities implements Identities, ClientLogins, SignedT
     }
 
     private Standing ofToken(String digest, Principal principal) {
-        return Standing.of("token " + digest, digest, () -> tokens.isHeld(digest) && stillMay(principal));
+        return Standing.of(
+                "token " + digest,
+                digest,
+                () -> tokens.holderOf(digest)
+                                .filter(holder -> holder.user().equals(principal.user()))
+                                .isPresent()
+                        && stillMay(principal));
     }
 
     private Standing ofLogin(SignedIn signedIn, Principal principal) {

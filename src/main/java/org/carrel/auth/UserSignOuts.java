@@ -1,68 +1,83 @@
 package org.carrel.auth;
 
 import java.time.Instant;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
 import org.carrel.domain.user.Owner;
 
-/// Users who were signed out in all browsers, or in all but one.
+/// The sign-outs of one user from all browsers, as a record of the replicated store.
 ///
-/// Among sign-outs each stands as the name of a sign-in that nobody has, `all-<user>-<second>-<the one that stays>`:
-/// so nodes of earlier versions keep it too, and tell it on.
-final class UserSignOuts {
-    /// 126 bits of a digest
-    private static final int DIGEST = 21;
+/// The sign-outs are numbered, and each new sign-in carries the highest number that its gateway knew (`SignInId`). A
+/// higher number ends the sign-in, whatever the nodes' clocks say. Sign-ins made by earlier versions carry no number,
+/// so for them the time decides.
+///
+/// A sign-out can spare the sign-in that asked for it. Both maps have the digest of that sign-in as their key, or
+/// `""`. The two highest entries are enough, because no sign-in is spared by both.
+/// @param numbers the number of the last sign-out that spared this sign-in
+/// @param seconds the time of that sign-out, in seconds since 1970
+public record UserSignOuts(Map<String, Long> numbers, Map<String, Long> seconds) {
+    public static final UserSignOuts NONE = new UserSignOuts(Map.of(), Map.of());
 
-    private static final Pattern NAME =
-            Pattern.compile("all-([A-Za-z0-9_-]{21})-([0-9]{1,11})-((?:[A-Za-z0-9_-]{21})?)");
+    /// 126 bits
+    private static final int DIGEST_LENGTH = 21;
 
-    private final Map<String, List<SignOut>> byUser = new ConcurrentHashMap<>();
-
-    /// @param before sign-ins that began earlier are over
-    /// @param but    digest of the one that isn't; `""`: all are
-    private record SignOut(Instant before, String but) {}
-
-    /// @param but a sign-in that stays
-    static String name(Owner user, Optional<String> but, Instant now) {
-        return "all-" + digest(user.value()) + "-" + now.getEpochSecond() + "-"
-                + but.map(UserSignOuts::digest).orElse("");
+    public UserSignOuts {
+        numbers = twoHighest(numbers);
+        seconds = twoHighest(seconds);
     }
 
-    /// @param name  of any sign-in
-    /// @param ended by this node's clock: another one that is ahead keeps nobody out for longer
-    void learn(String name, Instant ended) {
-        Matcher known = NAME.matcher(name);
-        if (!known.matches()) return;
-        Instant said = Instant.ofEpochSecond(Long.parseLong(known.group(2)));
-        SignOut signOut = new SignOut(PortalCookie.earlier(said, ended), known.group(3));
-        byUser.merge(
-                known.group(1),
-                List.of(signOut),
-                (before, now) -> Stream.concat(
-                                before.stream()
-                                        .filter(it -> !it.but.equals(signOut.but) || it.before.isAfter(signOut.before)),
-                                now.stream())
-                        .toList());
+    /// The key of a user's record. Earlier versions name the user by the same digest.
+    static String keyOf(Owner user) {
+        return digest(user.value());
     }
 
-    void forgetBefore(Instant when) {
-        byUser.values().removeIf(all -> all.stream().allMatch(it -> it.before.isBefore(when)));
+    static String spared(Optional<String> signInId) {
+        return signInId.map(UserSignOuts::digest).orElse("");
     }
 
-    boolean isOver(SignedIn signedIn) {
-        if (byUser.isEmpty()) return false;
-        List<SignOut> all = byUser.getOrDefault(digest(signedIn.user().value()), List.of());
-        if (all.isEmpty()) return false;
-        String login = digest(signedIn.login());
-        return all.stream().anyMatch(it -> signedIn.began().isBefore(it.before) && !it.but.equals(login));
+    long lastNumber() {
+        return numbers.values().stream().max(Long::compare).orElse(0L);
+    }
+
+    /// Adds a sign-out.
+    public UserSignOuts plus(Instant at, String spared) {
+        return merged(new UserSignOuts(Map.of(spared, lastNumber() + 1), Map.of(spared, at.getEpochSecond())));
+    }
+
+    boolean ends(SignedIn signedIn) {
+        String own = digest(signedIn.login());
+        OptionalLong known = SignInId.signOutNumber(signedIn.login());
+        return known.isPresent()
+                ? hasHigher(numbers, known.getAsLong(), own)
+                : hasHigher(seconds, signedIn.began().getEpochSecond(), own);
+    }
+
+    UserSignOuts merged(UserSignOuts other) {
+        return new UserSignOuts(highestOfEach(numbers, other.numbers), highestOfEach(seconds, other.seconds));
+    }
+
+    private static boolean hasHigher(Map<String, Long> signOuts, long than, String unlessSpared) {
+        return signOuts.entrySet().stream()
+                .anyMatch(it -> it.getValue() > than && !it.getKey().equals(unlessSpared));
+    }
+
+    private static Map<String, Long> highestOfEach(Map<String, Long> one, Map<String, Long> other) {
+        Map<String, Long> both = new HashMap<>(one);
+        other.forEach((key, value) -> both.merge(key, value, Math::max));
+        return both;
+    }
+
+    private static Map<String, Long> twoHighest(Map<String, Long> all) {
+        return all.entrySet().stream()
+                .sorted(Map.Entry.<String, Long>comparingByValue().reversed().thenComparing(Map.Entry::getKey))
+                .limit(2)
+                .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     private static String digest(String text) {
-        return Secrets.digest(text).substring(0, DIGEST);
+        return Secrets.digest(text).substring(0, DIGEST_LENGTH);
     }
 }

@@ -30,7 +30,9 @@ import org.carrel.file.OutgoingBytes;
 /// Parts are split into pieces because tar needs an entry's size in advance, and the size of a home is not known until
 /// it has been read. Extracting to standard output joins the pieces: `tar xzOf FILE n1/homes/ada.tar | tar t`.
 public final class Archive {
-    static final int FORMAT = 1;
+    /// Format 2 has the same layout as format 1. Its number keeps versions without a replicated store from
+    /// restoring it.
+    static final int FORMAT = 2;
     static final String MANIFEST = "manifest.json";
     static final String END = "end.json";
     public static final String KEY = "key.tar";
@@ -87,7 +89,7 @@ public final class Archive {
         Optional<String> entry = nextName(tar);
         if (entry.isEmpty() || !entry.get().equals(MANIFEST)) throw new IOException("the file is not a Carrel backup");
         Manifest manifest = json(tar, Manifest.class);
-        if (manifest.format() != FORMAT)
+        if (manifest.format() > FORMAT)
             throw new IOException("the backup was created by a newer version of Carrel;"
                     + " restore it with that version or a later one");
         entry = nextName(tar);

@@ -9,6 +9,7 @@ import java.util.concurrent.Callable;
 import org.carrel.api.ApiClient;
 import org.carrel.api.ApiWords;
 import org.carrel.api.GroupsRequest;
+import org.carrel.api.HandOverRequest;
 import org.carrel.api.Json;
 import org.carrel.api.NewUserRequest;
 import org.carrel.api.OpenInvitation;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `carrel user list | add | import | invite | groups | password | sign-out | disable | enable | remove`
+/// `carrel user list | add | import | invite | groups | password | sign-out | disable | enable | remove | hand-over`
 @Command(
         name = "user",
         description = {
@@ -62,7 +63,8 @@ final class UserCommand implements Runnable {
                 .addSubcommand("sign-out", new SignOut(environment))
                 .addSubcommand("disable", new Disable(environment))
                 .addSubcommand("enable", new Enable(environment))
-                .addSubcommand("remove", new Remove(environment));
+                .addSubcommand("remove", new Remove(environment))
+                .addSubcommand("hand-over", new HandOver(environment));
     }
 
     @Override
@@ -437,8 +439,8 @@ final class UserCommand implements Runnable {
             name = "remove",
             description = {
                 "Remove users.",
-                "The files of a removed user are kept. If you later add a user"
-                        + " with the same name, the new user gets those files.",
+                "A removed user's sessions are stopped, and the files are set aside. A new user with the same name"
+                        + " gets nothing, unless you run `carrel user hand-over`.",
                 "In scripts, --yes is required."
             },
             footer = {"", "Example:", "  carrel user remove ada"})
@@ -465,6 +467,43 @@ final class UserCommand implements Runnable {
                 return users;
             });
             say(Map.of("removed", users), "Removed " + names + ".");
+            return Exit.OK.code();
+        }
+    }
+
+    @Command(
+            name = "hand-over",
+            description = {
+                "Give a removed user's files and published apps to another user.",
+                "Tokens are never handed over."
+            },
+            footer = {
+                "",
+                "Examples:",
+                "  carrel user hand-over ada ben",
+                "  carrel user hand-over ada ada   # to the new user with the same name"
+            })
+    static final class HandOver extends Change {
+        @Parameters(index = "0", paramLabel = "REMOVED_USER", description = "The name that the removed user had.")
+        String removed = "";
+
+        @Parameters(index = "1", paramLabel = "USER", description = "The user who receives the files and apps.")
+        String heir = "";
+
+        HandOver(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() throws IOException, Failure {
+            String path = path(removed) + "/hand-over";
+            ask(client -> {
+                client.post(path, new HandOverRequest(heir));
+                return heir;
+            });
+            say(
+                    Map.of("from", removed, "to", heir),
+                    "The files and apps of the removed user " + removed + " now belong to " + heir + ".");
             return Exit.OK.code();
         }
     }

@@ -3,7 +3,6 @@ package org.carrel.command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -19,7 +18,6 @@ import org.carrel.auth.ProviderCheck;
 import org.carrel.auth.ProviderCheck.Told;
 import org.carrel.auth.file.UserLines;
 import org.carrel.auth.file.UsersFile;
-import org.carrel.auth.register.UserRegister;
 import org.carrel.config.Check;
 import org.carrel.config.ProviderSettings;
 import org.carrel.config.Settings;
@@ -29,6 +27,7 @@ import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.Transliteration;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.process.ProcessLauncher;
+import org.carrel.legacy.StoredUsers;
 import org.carrel.server.Launchers;
 
 /// What somebody would have who signed in now: who knows them, which of their groups count, and what follows.
@@ -90,9 +89,7 @@ final class UserCheck {
             text.append("could not read the user registry in " + directory + "; run this command as root\n");
             return List.of();
         }
-        try (UserRegister register = UserRegister.open(directory, InstantSource.system())) {
-            return register.list();
-        }
+        return StoredUsers.read(settings.stateDirectory(), Launchers.storeDirectory(settings));
     }
 
     private String remembered(RegisteredUser user) throws InterruptedException {
@@ -120,7 +117,7 @@ final class UserCheck {
             if (before.subject().equals(Optional.of(claims.subject()))) {
                 RegisteredUser now = claims.groups().isEmpty()
                         ? before
-                        : before.with(new RegisteredUser.Provided(0, ours, Optional.empty(), Optional.empty()));
+                        : before.with(before.provided().confirmed(ours, Optional.empty(), "check"));
                 return name + "  user name in Carrel: " + now.user() + "\n" + disabled(now)
                         + outlook(now.user(), now.groups());
             }

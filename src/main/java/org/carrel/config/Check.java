@@ -185,8 +185,14 @@ public final class Check {
     /// Users added with `carrel user add` are stored in the user registry. A registry that only root can read may
     /// contain users, so it does not count as empty.
     private static boolean isRegistryEmpty(Settings settings) {
+        return Stream.of("store/users.jsonl", "auth/register")
+                .map(settings.stateDirectory()::resolve)
+                .allMatch(Check::isEmptyOrMissing);
+    }
+
+    private static boolean isEmptyOrMissing(Path file) {
         try {
-            return Files.size(settings.stateDirectory().resolve("auth/register")) == 0;
+            return Files.size(file) == 0;
         } catch (IOException unreadable) {
             return unreadable instanceof NoSuchFileException;
         }

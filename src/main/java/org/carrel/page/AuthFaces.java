@@ -1,6 +1,7 @@
 package org.carrel.page;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +26,7 @@ import org.carrel.rest.ConfirmationDesk;
 import org.carrel.rest.CsrfCheck;
 import org.carrel.rest.Passwords;
 import org.carrel.rest.TokenDesk;
+import org.carrel.store.WriteRefused;
 
 /// `Auth`, as the REST interface sees it.
 public final class AuthFaces {
@@ -86,7 +88,7 @@ public final class AuthFaces {
                 try {
                     return tokens.make(user, scopes, life);
                 } catch (IOException disk) {
-                    throw WriteFault.unwritten("could not save the token", disk);
+                    throw failed("could not save the token", disk);
                 }
             }
 
@@ -95,7 +97,7 @@ public final class AuthFaces {
                 try {
                     return tokens.take(user, scopes, life, digest);
                 } catch (IOException disk) {
-                    throw WriteFault.unwritten("could not save the token", disk);
+                    throw failed("could not save the token", disk);
                 }
             }
 
@@ -104,7 +106,7 @@ public final class AuthFaces {
                 try {
                     return tokens.takeSigned(user, digest, key);
                 } catch (IOException disk) {
-                    throw WriteFault.unwritten("could not save the token", disk);
+                    throw failed("could not save the token", disk);
                 }
             }
 
@@ -123,9 +125,15 @@ public final class AuthFaces {
                 try {
                     return tokens.revoke(user, id);
                 } catch (IOException disk) {
-                    throw WriteFault.unwritten("could not revoke the token", disk);
+                    throw failed("could not revoke the token", disk);
                 }
             }
         };
+    }
+
+    private static UncheckedIOException failed(String what, IOException cause) {
+        return cause instanceof WriteRefused
+                ? new UncheckedIOException(what + ": " + cause.getMessage(), cause)
+                : WriteFault.unwritten(what, cause);
     }
 }

@@ -1,5 +1,6 @@
 package org.carrel.port;
 
+import java.time.Instant;
 import java.util.Optional;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
@@ -37,6 +38,11 @@ public interface Accounts {
     /// The account that has this name now. If the name's last account was removed, the result is that account. If
     /// the name was never used, the result is an ID that the first user with this name will own.
     AccountId idOf(UserId name);
+
+    /// The account that had this name at that time. Use it for data of earlier versions, which stored only names.
+    default AccountId idAt(UserId name, Instant time) {
+        return idOf(name);
+    }
 
     /// The current name of the user who owns this account's belongings: the account's own user, or the user to whom
     /// an administrator handed them over. The name differs from the account's first name if two accounts were

@@ -12,8 +12,11 @@ import org.carrel.domain.publish.Release;
 import org.carrel.legacy.LegacyApp;
 import org.carrel.legacy.LegacyApps;
 import org.carrel.legacy.LegacyCourses;
+import org.carrel.legacy.LegacyCredentials;
+import org.carrel.legacy.LegacyCursor;
 import org.carrel.legacy.LegacyNotice;
 import org.carrel.legacy.LegacyRevokedNodes;
+import org.carrel.legacy.LegacyUsers;
 import org.carrel.remote.NodeCall.Handler;
 import org.carrel.remote.Words.Nothing;
 import org.carrel.trust.Role;
@@ -99,12 +102,12 @@ final class NodeCalls {
             row("/v1/promise", GATEWAYS, ANY, Words.Promise.class, Words.MaybeText.class, NodeServer::promise);
     static final NodeCall<Words.Redeem, Words.MaybeText> REDEEM =
             row("/v1/redeem", GATEWAYS, ANY, Words.Redeem.class, Words.MaybeText.class, NodeServer::redeem);
-    static final NodeCall<Words.AskProofs, Words.Proofs> PROOFS =
-            row("/v1/proofs", GATEWAYS, GATEWAYS, Words.AskProofs.class, Words.Proofs.class, NodeServer::proofs);
+    static final NodeCall<LegacyCursor, LegacyCredentials.Response> PROOFS =
+            legacy(LegacyCredentials.PATH, GATEWAYS, GATEWAYS, LegacyCursor.class, LegacyCredentials.Response.class);
 
-    /// who there is: all keep it, since groups count where sessions run; who lets people in also hears their secrets
-    static final NodeCall<Words.AskProofs, Words.Users> USERS =
-            row("/v1/users", ANY, GATEWAYS, Words.AskProofs.class, Words.Users.class, NodeServer::users);
+    /// agents need the users' groups; only gateways also receive their secrets
+    static final NodeCall<LegacyCursor, LegacyUsers.Response> USERS =
+            legacy(LegacyUsers.PATH, ANY, GATEWAYS, LegacyCursor.class, LegacyUsers.Response.class);
 
     /// whom its own file names: they aren't told, but should be the same
     static final NodeCall<Words.AskFileUsers, Words.FileUsersNow> FILE_USERS = row(

@@ -3,8 +3,6 @@ package org.carrel.remote;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.EnumSet;
 import java.util.List;
@@ -17,7 +15,6 @@ import org.carrel.domain.machine.ClockReading;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.membership.MembershipClaim;
 import org.carrel.domain.session.SessionId;
-import org.carrel.domain.user.ClientKey;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
@@ -36,10 +33,6 @@ import org.carrel.port.Node;
 import org.carrel.port.Probes;
 import org.carrel.port.PublishDesk;
 import org.carrel.port.ReplicaDesk;
-import org.carrel.port.SharedProofs;
-import org.carrel.port.SharedProofs.Fact;
-import org.carrel.port.SharedUsers;
-import org.carrel.port.UserWords;
 import org.carrel.port.Views;
 import org.carrel.remote.Words.Admitted;
 import org.carrel.remote.Words.MaybeText;
@@ -51,7 +44,6 @@ import org.carrel.trust.Issuer;
 import org.carrel.trust.Peer;
 import org.carrel.trust.Role;
 import org.carrel.trust.Trust;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,8 +71,6 @@ public final class NodeServer implements Calls, AutoCloseable {
             Admission admission,
             ReplicatedStore store,
             LegacyBridge legacy,
-            SharedProofs proofs,
-            SharedUsers users,
             HandOverCodes codes) {}
 
     public NodeServer(Parts parts) {
@@ -339,43 +329,6 @@ public final class NodeServer implements Calls, AutoCloseable {
                         peer.roles().contains(Role.GATEWAY),
                         parts.trust().node()),
                 asked);
-    }
-
-    /// Sign-outs and tokens. Nobody tells this node anything unasked: it asks others itself (`SharedNews`).
-    Words.Proofs proofs(Peer peer, Words.AskProofs asked) throws InterruptedException {
-        var told =
-                parts.proofs().after(asked.run(), asked.position(), patience(asked.waitMillis(), Words.NEWS_PATIENCE));
-        List<Words.SignedOut> signedOut = new ArrayList<>();
-        List<Words.TokenWords> tokens = new ArrayList<>();
-        @Nullable Instant allBefore = null;
-        for (Fact fact : told.items())
-            switch (fact) {
-                case Fact.SignedOut(var login, var ago) -> signedOut.add(new Words.SignedOut(login, ago.toMillis()));
-                case Fact.AllBefore(var issued) -> allBefore = issued;
-                case Fact.Token it ->
-                    tokens.add(new Words.TokenWords(
-                            it.digest(),
-                            it.user().value(),
-                            List.copyOf(it.scopes()),
-                            it.created(),
-                            it.expires(),
-                            it.revoked(),
-                            it.key().map(ClientKey::text).orElse(null)));
-            }
-        return new Words.Proofs(id(), told.run(), told.position(), told.items().size(), signedOut, allBefore, tokens);
-    }
-
-    Words.Users users(Peer peer, Words.AskProofs asked) throws InterruptedException {
-        var told = parts.users()
-                .after(peer.node(), asked.run(), asked.position(), patience(asked.waitMillis(), Words.NEWS_PATIENCE));
-        boolean letsPeopleIn = peer.roles().contains(Role.GATEWAY);
-        return new Words.Users(
-                id(),
-                told.run(),
-                told.position(),
-                told.items().stream()
-                        .map(it -> UserWords.of(letsPeopleIn ? it : it.withoutSecrets()))
-                        .toList());
     }
 
     PublishDesk publishing() throws IOException {

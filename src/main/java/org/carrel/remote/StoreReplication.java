@@ -21,7 +21,7 @@ import org.carrel.trust.Role;
 /// from the peer's certificate who sent each record.
 public final class StoreReplication implements AutoCloseable {
     /// how long a peer may hold a request while it has no changes
-    static final Duration MAX_WAIT = Duration.ofSeconds(10);
+    static final Duration MAX_WAIT = Words.NEWS_PATIENCE;
 
     private static final Duration TIMEOUT = MAX_WAIT.plusSeconds(5);
     private static final Duration LEGACY_RETRY = Duration.ofSeconds(1);

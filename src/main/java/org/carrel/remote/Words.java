@@ -14,7 +14,6 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.port.Node;
 import org.carrel.port.ServiceStatus;
 import org.carrel.port.SharingWords;
-import org.carrel.port.UserWords;
 import org.jspecify.annotations.Nullable;
 
 /// The JSON of calls between nodes, see `NodeCalls`. Absent fields are left out, unknown ones skipped, so that nodes of
@@ -287,62 +286,6 @@ final class Words {
             } catch (IllegalArgumentException tooMany) {
                 return new MetadataNow(node.change(Metadata.Change.NOTHING).entries(), tooMany.getMessage());
             }
-        }
-    }
-
-    /// @param run, position of the answer before
-    record AskProofs(String run, long position, long waitMillis) {
-        AskProofs {
-            Wire.must(run, "run");
-        }
-    }
-
-    /// Each list oldest first; a fact of a kind that isn't known is in a list that isn't read.
-    record Proofs(
-            String nodeId,
-            String run,
-            long position,
-            int facts,
-            List<SignedOut> signedOut,
-            @Nullable Instant allBefore,
-            List<TokenWords> tokens) {
-        Proofs {
-            Wire.must(nodeId, "nodeId");
-            Wire.must(run, "run");
-            Wire.must(signedOut, "signedOut");
-            Wire.must(tokens, "tokens");
-        }
-    }
-
-    /// @param users at most `SharedUsers.MOST`, oldest first
-    record Users(String nodeId, String run, long position, List<UserWords> users) {
-        Users {
-            Wire.must(nodeId, "nodeId");
-            Wire.must(run, "run");
-            Wire.must(users, "users");
-        }
-    }
-
-    record SignedOut(String login, long agoMillis) {
-        SignedOut {
-            Wire.must(login, "login");
-        }
-    }
-
-    record TokenWords(
-            String digest,
-            String user,
-            List<String> scopes,
-            Instant created,
-            Instant expires,
-            boolean revoked,
-            @Nullable String key) {
-        TokenWords {
-            Wire.must(digest, "digest");
-            Wire.must(user, "user");
-            Wire.must(scopes, "scopes");
-            Wire.must(created, "created");
-            Wire.must(expires, "expires");
         }
     }
 

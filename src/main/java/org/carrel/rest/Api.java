@@ -51,6 +51,7 @@ import org.carrel.port.UsageReports;
 import org.carrel.port.UserStatuses;
 import org.carrel.port.Views;
 import org.carrel.rest.Router.Found;
+import org.carrel.store.WriteRefused;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -219,6 +220,8 @@ public final class Api implements Handler {
             };
         } catch (Refusal refusal) {
             return refusal.answer();
+        } catch (WriteRefused refused) {
+            return Problems.of(request.head(), 503, String.valueOf(refused.getMessage()));
         } catch (UncheckedIOException unwritten) {
             log.warn("could not complete an API call request={}", request.head().id(), unwritten);
             return Problems.of(request.head(), 503, String.valueOf(unwritten.getMessage()));

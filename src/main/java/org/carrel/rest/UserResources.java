@@ -3,15 +3,18 @@ package org.carrel.rest;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.carrel.api.ApiWords;
 import org.carrel.api.GroupsRequest;
+import org.carrel.api.HandOverRequest;
 import org.carrel.api.Items;
 import org.carrel.api.NewUserRequest;
 import org.carrel.api.OpenInvitation;
@@ -120,12 +123,21 @@ final class UserResources {
                 Route.delete(
                                 ONE,
                                 "removeUser",
-                                "Remove a user; their files are kept and their app sessions keep running")
+                                "Remove a user. Their app sessions are stopped, and their files are set aside")
                         .to(AccessRule.ADMIN_PASSWORD)
                         .answers(204, new Shape.Nothing(), "the user was removed and can no longer sign in")
                         .fails(404, "the user does not exist or is defined in a users file")
                         .fails(409, "the user cannot be removed right now; the 'detail' field says why")
                         .by(this::remove),
+                Route.post(
+                                ONE + "/hand-over",
+                                "handOverUser",
+                                "Give a removed user's files and published apps to another user")
+                        .to(AccessRule.ADMIN_PASSWORD)
+                        .takes(HandOverRequest.class)
+                        .answers(204, new Shape.Nothing(), "the files and apps now belong to the other user")
+                        .fails(409, "there is no such removed user, or the receiving user does not exist")
+                        .by(this::handOver),
                 Route.post(
                                 ApiWords.OPEN_INVITATIONS,
                                 "inviteMany",
@@ -198,6 +210,20 @@ final class UserResources {
         UserId user = user(apiCall, apiCall.name("user"));
         done(apiCall, users.desk().remove(user));
         note(apiCall, What.USER_REMOVED, user, Set.of());
+        return Answer.empty(204);
+    }
+
+    private Answer handOver(ApiCall apiCall) throws IOException {
+        UserId removed = user(apiCall, apiCall.name("user"));
+        UserId heir = user(
+                apiCall,
+                Objects.requireNonNullElse(apiCall.body(HandOverRequest.class).to(), ""));
+        Optional<String> refusal = users.desk().handOver(removed, heir);
+        if (refusal.isPresent()) throw apiCall.refuse(409, refusal.get());
+        audit.note(Entry.of(What.USER_CHANGED, apiCall.asker().user(), "handed over")
+                .with("user", heir)
+                .with("from", removed)
+                .asked(apiCall.head()));
         return Answer.empty(204);
     }
 
@@ -317,7 +343,7 @@ final class UserResources {
                 user.groups().stream().sorted().toList(),
                 user.subject().map(it -> it.provider().value()).orElse("register"),
                 !user.isActive() ? State.DISABLED.name().toLowerCase(Locale.ROOT) : isInvited ? "invited" : "active",
-                user.since(),
+                user.since().truncatedTo(ChronoUnit.MILLIS),
                 user.seen().equals(Instant.EPOCH) ? null : user.seen());
     }
 }

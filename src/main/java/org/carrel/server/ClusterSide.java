@@ -52,7 +52,6 @@ import org.carrel.port.OtherNode;
 import org.carrel.port.Peers;
 import org.carrel.port.Probes;
 import org.carrel.port.Sessions;
-import org.carrel.port.SharedUsers;
 import org.carrel.port.ShutOuts;
 import org.carrel.port.UserStatuses;
 import org.carrel.port.Views;
@@ -65,7 +64,6 @@ import org.carrel.remote.Neighbours;
 import org.carrel.remote.NodeServer;
 import org.carrel.remote.RemoteNodes;
 import org.carrel.remote.RemoteRenewal;
-import org.carrel.remote.SharedNews;
 import org.carrel.remote.StoreReplication;
 import org.carrel.store.ReplicatedStore;
 import org.carrel.telemetry.Metrics;
@@ -152,7 +150,6 @@ final class ClusterSide implements AutoCloseable {
             UserStatuses statuses,
             ReplicatedStore store,
             LegacyBridge legacy,
-            SharedUsers users,
             Metrics metrics,
             Audit audit,
             InstantSource time)
@@ -168,7 +165,6 @@ final class ClusterSide implements AutoCloseable {
                         statuses,
                         store,
                         legacy,
-                        users,
                         metrics,
                         audit,
                         time)
@@ -205,7 +201,6 @@ final class ClusterSide implements AutoCloseable {
             UserStatuses statuses,
             ReplicatedStore store,
             LegacyBridge legacy,
-            SharedUsers users,
             Metrics metrics,
             Audit audit,
             InstantSource time)
@@ -227,8 +222,8 @@ final class ClusterSide implements AutoCloseable {
                     wide);
             Peers asGateway = () -> isGateway(trust) ? doors.doors() : List.of();
             Neighbours neighbours = open(new Neighbours(trust.node(), wide, lookout, asGateway, calls, statuses, time));
-            NodeServer server = open(new NodeServer(new NodeServer.Parts(
-                    trust, me, here, agent, agent, store, legacy, auth.proofs(), users, auth.codes())));
+            NodeServer server = open(
+                    new NodeServer(new NodeServer.Parts(trust, me, here, agent, agent, store, legacy, auth.codes())));
             trust.renewBy(new RemoteRenewal(calls, doors::doors));
             Optional<JoinServer> joins = trust.issuer()
                     .map(issuer -> new JoinServer(issuer, id -> isAlive(wide, id), () -> ownDoors(settings), audit));
@@ -240,9 +235,6 @@ final class ClusterSide implements AutoCloseable {
             StoreReplication records = open(new StoreReplication(trust.node(), lookout, doors, calls, store));
             LegacyReplication legacyRecords =
                     open(new LegacyReplication(lookout, records::legacyPeers, calls, trust::roles, legacy));
-            SharedNews proofs = open(SharedNews.ofProofs(trust.node(), lookout, asGateway, calls, auth.proofs()));
-            SharedNews told = open(SharedNews.ofUsers(trust.node(), lookout, doors, calls, users));
-
             Optional<WebDoor> webDoor =
                     settings.cluster().web().door() ? Optional.of(open(new WebDoor(door))) : Optional.empty();
             RemoteNodes others = new RemoteNodes(calls, neighbours, wide);
@@ -251,8 +243,6 @@ final class ClusterSide implements AutoCloseable {
                 neighbours.awaitAsked(deadline);
                 records.awaitCaughtUp(deadline);
                 legacyRecords.awaitCaughtUp(deadline);
-                proofs.awaitAsked(deadline);
-                told.awaitAsked(deadline);
             };
             // by a WebSocket a node reaches others without ever being a member
             othersAnswer = () -> neighbours.doors().stream().anyMatch(at -> !(at instanceof DoorUrl));

@@ -77,7 +77,9 @@ import org.carrel.ledger.SessionHistory;
 import org.carrel.legacy.LegacyApps;
 import org.carrel.legacy.LegacyBridge;
 import org.carrel.legacy.LegacyCourses;
+import org.carrel.legacy.LegacyCredentials;
 import org.carrel.legacy.LegacyNotice;
+import org.carrel.legacy.LegacyUsers;
 import org.carrel.notice.Announcement;
 import org.carrel.notice.NoticeBoard;
 import org.carrel.notify.Notifier;
@@ -205,10 +207,13 @@ public final class Server implements AutoCloseable {
         try {
             audit = open(AuditLog.open(Launchers.auditDirectory(settings), time));
             store = open(ReplicatedStore.open(Launchers.storeDirectory(settings), time));
-            legacy = new LegacyBridge(settings.stateDirectory());
-            accounts = Accounts.BY_NAME;
+            legacy = open(new LegacyBridge(settings.stateDirectory()));
+
             usersFile = open(UsersFile.open(settings.usersFile()));
-            register = open(UserRegister.open(Launchers.authDirectory(settings), time));
+            register = new UserRegister(store, time);
+            accounts = register;
+            legacy.add(new LegacyUsers(store, register));
+            register.follow(usersFile);
             users = usersFile.or(register);
             statuses = new UserStatuses(accounts, this::statusOf, users::version);
             enrolments = new ProviderEnrolments(
@@ -220,8 +225,10 @@ public final class Server implements AutoCloseable {
                     time);
             List<PasswordProvider> directories = launchers.passwordProviders().open(time);
             HeaderProviders proxies = new HeaderProviders(settings.providers());
-            auth = open(Auth.open(
+            auth = Auth.open(
                     Launchers.authDirectory(settings),
+                    store,
+                    accounts,
                     clusterKey.flatMap(key -> key.derived(ClusterSide.COOKIES)),
                     users,
                     Stream.concat(
@@ -231,17 +238,18 @@ public final class Server implements AutoCloseable {
                     enrolments,
                     proxies,
                     time,
-                    audit));
+                    audit);
+            legacy.add(new LegacyCredentials(store, auth, accounts, time));
             // not the steady one: a clock that was put right since the start would still be called wrong
             InstantSource wallTime = InstantSource.system();
             providers = auth.signInAt(OidcProviders.open(settings.providers(), settings.portal(), wallTime), wallTime);
 
-            UserDesk desk = new UserDesk(register, usersFile, this::standingElsewhere, proxies.ids(), time);
+            UserDesk desk = new UserDesk(register, usersFile, this::standingElsewhere, proxies.ids());
             administered = new Users(
                     desk,
                     usersFile::accounts,
                     usersFile,
-                    new UserInvitations(auth.signer(), desk, auth.endedInvitations(), time),
+                    new UserInvitations(auth.signer(), desk, auth.groupInvitations(), time),
                     InvitationMail.post(settings),
                     auth::signOutEverywhere);
 
@@ -318,8 +326,7 @@ public final class Server implements AutoCloseable {
                     .findFirst();
             forDoor.ifPresent(forGateway::remove);
             cluster = open(ClusterSide.open(
-                    trust, settings, forDoor, agent, here, auth, statuses, store, legacy, register, metrics, audit,
-                    time));
+                    trust, settings, forDoor, agent, here, auth, statuses, store, legacy, metrics, audit, time));
             placing.count(cluster.views, catalogue);
             publishing = published.serve(agent, cluster, audit);
             otherUsersFiles = new OtherUsersFiles(cluster.views, cluster.nodes, time);
@@ -614,6 +621,7 @@ public final class Server implements AutoCloseable {
     /// is told so believes it.
     void accept() throws InterruptedException {
         long began = System.nanoTime();
+        legacy.retireFiles(store);
         cluster.awaitOthers(OTHERS_PATIENCE);
         log.info("accepting requests others_heard_ms={}", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
         gateway.accept();

@@ -10,6 +10,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.carrel.api.ProgramVersion;
 import org.carrel.config.Configuration;
 import org.carrel.config.Settings;
 import org.carrel.domain.session.End;
@@ -20,6 +21,7 @@ import org.carrel.gateway.restart.Listening;
 import org.carrel.gateway.restart.Message.Me;
 import org.carrel.gateway.restart.Successor;
 import org.carrel.launch.Launcher;
+import org.carrel.legacy.LegacyBridge;
 import org.carrel.trust.ClusterKey;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -209,6 +211,13 @@ public final class ServerProcess {
     }
 
     private static Optional<HotRestart> begin(Server server, Successor successor) throws InterruptedException {
+        if (LegacyBridge.predatesStore(successor.version())) {
+            successor.refuse(
+                    "version " + successor.version() + " cannot read the users, tokens and apps that version "
+                            + ProgramVersion.current().number()
+                            + " has stored. Nothing was changed. To go back, restore a backup that was made before the upgrade");
+            return Optional.empty();
+        }
         try {
             return Optional.of(HotRestart.begin(server, successor.takesDoor()));
         } catch (IOException impossible) {

@@ -129,8 +129,13 @@ public final class ReplicatedMap<V> {
 
     /// Waits until the nodes that follow this one have merged this map's changes, so that a user's next request can
     /// go to any node. This takes a few milliseconds, or up to a second if a node has just failed.
-    public void awaitReplication() throws InterruptedException {
-        store.awaitReplication(type.name());
+    /// An interrupt ends the wait early, and stays set.
+    public void awaitReplication() {
+        try {
+            store.awaitReplication(type.name());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private boolean hasRoom(int limit) {

@@ -8,6 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.carrel.store.ReplicatedStore;
+import org.carrel.support.MergeLaws;
 import org.carrel.support.TestClock;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,7 +27,7 @@ class RevocationsTest {
 
     @BeforeEach
     void open() throws IOException {
-        revocations = Revocations.open(directory.resolve("revoked"), clock, new NewsLog<>(clock));
+        revocations = new Revocations(ReplicatedStore.open(directory, clock), clock);
     }
 
     @Test
@@ -39,26 +44,23 @@ class RevocationsTest {
     @Test
     void what_has_expired_by_itself_is_forgotten() throws IOException {
         revocations.revoke("a");
-        clock.advance(PortalCookie.LONGEST.plusSeconds(1));
+        clock.advance(Revocations.KEPT.plusSeconds(1));
         open();
-        assertThat(revocations.size()).isZero();
+        assertThat(revocations.records().signOuts().all().size()).isZero();
     }
 
     @Test
     void when_there_are_too_many_the_oldest_sign_ins_end_for_all() throws IOException {
-        StringBuilder text = new StringBuilder();
+        Map<String, Instant> many = new HashMap<>();
         for (int i = 0; i < Revocations.MAX; i++)
-            text.append(clock.instant().getEpochSecond() + i / 1000)
-                    .append(" login")
-                    .append(i)
-                    .append('\n');
-        Files.writeString(directory.resolve("revoked"), text);
+            many.put("login" + i, clock.instant().plusSeconds(i / 1000));
+        revocations.records().signOuts().merge(many);
         open();
         clock.advance(Duration.ofSeconds(60));
         Instant old = clock.instant().minusSeconds(60);
         assertThat(revocations.isRevoked("innocent", old)).isFalse();
         revocations.revoke("one-more");
-        assertThat(revocations.size()).isLessThanOrEqualTo(Revocations.MAX);
+        assertThat(revocations.records().signOuts().all().size()).isLessThanOrEqualTo(Revocations.MAX);
         assertThat(revocations.isRevoked("login0", old)).isTrue();
         assertThat(revocations.isRevoked("innocent", old))
                 .as("too strict rather than too lax")
@@ -73,11 +75,21 @@ class RevocationsTest {
     @Test
     void a_line_that_a_crash_cut_off_was_never_answered_and_damage_before_it_stops_the_start() throws IOException {
         revocations.revoke("a");
-        Path file = directory.resolve("revoked");
-        Files.writeString(file, Files.readString(file) + "1790");
+        Path file = directory.resolve("sign-outs.jsonl");
+        Files.writeString(file, Files.readString(file) + "{\"key");
         open();
         assertThat(revocations.isRevoked("a", clock.instant())).isTrue();
         Files.writeString(file, "garbage\n");
         assertThatThrownBy(this::open).hasMessageContaining("damaged");
+    }
+
+    @Test
+    void sign_outs_from_all_browsers_converge_in_any_order() {
+        List<String> spared = List.of("", "a", "b", "c");
+        MergeLaws.check(
+                UserSignOuts.NONE,
+                UserSignOuts::merged,
+                (known, _, random) ->
+                        known.plus(Instant.ofEpochSecond(random.nextInt(5)), spared.get(random.nextInt(4))));
     }
 }

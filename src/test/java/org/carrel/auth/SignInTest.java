@@ -18,6 +18,7 @@ import org.carrel.domain.user.Subject;
 import org.carrel.domain.user.UserId;
 import org.carrel.port.Audit;
 import org.carrel.support.Await;
+import org.carrel.support.Stores;
 import org.carrel.support.TestRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,20 +81,25 @@ class SignInTest {
     @Test
     void who_waits_for_slow_directories_holds_up_nobody_of_the_users_file() throws Exception {
         List<Authenticator> ways = List.of(new UsersFile(), new SlowDirectory("lab"), new SlowDirectory("library"));
-        try (Auth auth = Auth.open(directory, _ -> Optional.empty(), ways, InstantSource.system(), Audit.NONE)) {
-            Queue<Outcome> turnedAway = new ConcurrentLinkedQueue<>();
-            List<Thread> people = new ArrayList<>();
-            for (int n = 0; n < 2 * SignIn.MAX_ELSEWHERE; n++) {
-                String name = "user" + n;
-                TestRequest from = TestRequest.post("/sign-in").from(InetAddress.ofLiteral("127.0.1." + n));
-                people.add(Thread.ofVirtual().start(() -> turnedAway.add(signIn(auth, name, from))));
-            }
-            Await.until("the others are told so at once", () -> turnedAway.size() == SignIn.MAX_ELSEWHERE);
-            assertThat(signIn(auth, "admin", TestRequest.post("/sign-in"))).isEqualTo(new Outcome.Welcome(ADMIN));
-            answers.countDown();
-            for (Thread each : people) each.join();
-            assertThat(turnedAway).hasSize(people.size()).containsOnly(new Outcome.Unreachable());
+        Auth auth = Auth.open(
+                directory,
+                Stores.inMemory(InstantSource.system()),
+                _ -> Optional.empty(),
+                ways,
+                InstantSource.system(),
+                Audit.NONE);
+        Queue<Outcome> turnedAway = new ConcurrentLinkedQueue<>();
+        List<Thread> people = new ArrayList<>();
+        for (int n = 0; n < 2 * SignIn.MAX_ELSEWHERE; n++) {
+            String name = "user" + n;
+            TestRequest from = TestRequest.post("/sign-in").from(InetAddress.ofLiteral("127.0.1." + n));
+            people.add(Thread.ofVirtual().start(() -> turnedAway.add(signIn(auth, name, from))));
         }
+        Await.until("the others are told so at once", () -> turnedAway.size() == SignIn.MAX_ELSEWHERE);
+        assertThat(signIn(auth, "admin", TestRequest.post("/sign-in"))).isEqualTo(new Outcome.Welcome(ADMIN));
+        answers.countDown();
+        for (Thread each : people) each.join();
+        assertThat(turnedAway).hasSize(people.size()).containsOnly(new Outcome.Unreachable());
     }
 
     private static Outcome signIn(Auth auth, String name, TestRequest from) {

@@ -19,9 +19,10 @@ import org.carrel.http.Request.Proof;
 import org.carrel.port.Audit;
 import org.carrel.port.Identities.Identity;
 import org.carrel.port.Standing;
+import org.carrel.store.ReplicatedStore;
+import org.carrel.support.Stores;
 import org.carrel.support.TestClock;
 import org.carrel.support.TestRequest;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,12 +40,13 @@ class SignedIdentitiesTest {
     @BeforeEach
     void open() throws IOException {
         accounts.put(ADA, new Account(ADA, Set.of("admin"), "1"));
-        auth = Auth.open(directory, user -> Optional.ofNullable(accounts.get(user)), List.of(), clock, Audit.NONE);
-    }
-
-    @AfterEach
-    void close() throws IOException {
-        auth.close();
+        auth = Auth.open(
+                directory,
+                ReplicatedStore.open(directory.resolve("store"), clock),
+                user -> Optional.ofNullable(accounts.get(user)),
+                List.of(),
+                clock,
+                Audit.NONE);
     }
 
     @Test
@@ -111,15 +113,19 @@ class SignedIdentitiesTest {
     @Test
     void a_forged_or_foreign_cookie_is_refused() throws IOException {
         Path elsewhere = directory.resolve("other");
-        try (Auth other =
-                Auth.open(elsewhere, user -> Optional.ofNullable(accounts.get(user)), List.of(), clock, Audit.NONE)) {
-            String foreign =
-                    value(other.welcome(accounts.get(ADA), TestRequest.get("/")).value());
-            for (String cookie : List.of(foreign, "", "ada", "a.b.c", foreign.substring(0, foreign.length() - 5)))
-                assertThat(identify(TestRequest.get("/").with("Cookie", "carrel_portal=" + cookie)))
-                        .as(cookie)
-                        .isInstanceOf(Identity.Refused.class);
-        }
+        Auth other = Auth.open(
+                elsewhere,
+                Stores.inMemory(clock),
+                user -> Optional.ofNullable(accounts.get(user)),
+                List.of(),
+                clock,
+                Audit.NONE);
+        String foreign =
+                value(other.welcome(accounts.get(ADA), TestRequest.get("/")).value());
+        for (String cookie : List.of(foreign, "", "ada", "a.b.c", foreign.substring(0, foreign.length() - 5)))
+            assertThat(identify(TestRequest.get("/").with("Cookie", "carrel_portal=" + cookie)))
+                    .as(cookie)
+                    .isInstanceOf(Identity.Refused.class);
     }
 
     @Test

@@ -13,6 +13,8 @@ import org.carrel.api.TokenAnswer;
 import org.carrel.api.TokenInfo;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
+import org.carrel.port.Accounts;
+import org.carrel.store.ReplicatedStore;
 import org.carrel.support.TestClock;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,7 +33,7 @@ class TokensTest {
 
     @BeforeEach
     void open() throws IOException {
-        tokens = Tokens.open(directory.resolve("tokens"), clock, new NewsLog<>(clock));
+        tokens = new Tokens(ReplicatedStore.open(directory, clock), Accounts.BY_NAME, clock);
     }
 
     @Test
@@ -58,21 +60,10 @@ class TokensTest {
     @Test
     void the_file_is_of_no_use_to_who_reads_it() throws IOException {
         TokenAnswer made = tokens.make(ADA, Set.of(Scope.USE), DAY);
-        Path file = directory.resolve("tokens");
+        Path file = directory.resolve("tokens.jsonl");
         assertThat(Files.readString(file)).doesNotContain(made.token().substring(7));
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
-    }
-
-    @Test
-    void a_file_that_knows_no_keys_opens() throws IOException {
-        String token = tokens.make(ADA, Set.of(Scope.USE), DAY).token();
-        Files.writeString(directory.resolve("tokens"), """
-                {"tokens": [{"digest": "%s", "user": "ada", "scopes": ["use"], "created": "%s", "expires": "%s"}]}
-                """.formatted(
-                        Secrets.digest(token), clock.instant(), clock.instant().plus(DAY)));
-        open();
-        assertThat(tokens.find(token)).isPresent();
     }
 
     @Test
@@ -117,7 +108,7 @@ class TokensTest {
     @Test
     void a_damaged_file_stops_the_start_and_says_what_to_do() throws IOException {
         tokens.make(ADA, Set.of(Scope.USE), DAY);
-        Files.writeString(directory.resolve("tokens"), "{\"tokens\":[{\"dig");
-        assertThatThrownBy(this::open).hasMessageContaining("deleting the file revokes all tokens");
+        Files.writeString(directory.resolve("tokens.jsonl"), "{\"key\":\"dig\n");
+        assertThatThrownBy(this::open).hasMessageContaining("any tokens in the file are lost");
     }
 }

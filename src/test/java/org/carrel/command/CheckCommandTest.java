@@ -24,6 +24,7 @@ import org.carrel.domain.user.GroupMapping;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.Subject;
 import org.carrel.domain.user.UserId;
+import org.carrel.store.ReplicatedStore;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.Test;
@@ -90,30 +91,28 @@ class CheckCommandTest {
     }
 
     private UserRegister register() throws Exception {
-        return UserRegister.open(Files.createDirectories(directory.resolve("state/auth")), InstantSource.system());
+        return new UserRegister(
+                ReplicatedStore.open(directory.resolve("state/store"), InstantSource.system()), InstantSource.system());
     }
 
     @Test
     void who_was_added_here_is_known_too() throws Exception {
-        try (UserRegister register = register()) {
-            UserDesk desk = new UserDesk(
-                    register, _ -> Optional.empty(), NamesElsewhere.NONE, Set.of(), InstantSource.system());
-            desk.add(new UserId("ada"), Optional.empty(), Set.of("stats"));
-            desk.disable(new UserId("ada"));
-            assertThat(check(WITH_PROVIDER, "--user", "ada"))
-                    .startsWith("ada was added by an administrator\n  cannot sign in: disabled in Carrel")
-                    .contains("apps: for-stats\n", "group limits: stats (");
-        }
+        UserRegister register = register();
+        UserDesk desk = new UserDesk(register, _ -> Optional.empty(), NamesElsewhere.NONE, Set.of());
+        desk.add(new UserId("ada"), Optional.empty(), Set.of("stats"));
+        desk.disable(new UserId("ada"));
+        assertThat(check(WITH_PROVIDER, "--user", "ada"))
+                .startsWith("ada was added by an administrator\n  cannot sign in: disabled in Carrel")
+                .contains("apps: for-stats\n", "group limits: stats (");
     }
 
     @Test
     void of_a_provider_that_cannot_be_asked_counts_what_it_said_last() throws Exception {
         ProviderId uni = new ProviderId("uni");
         var groups = Map.of(uni, new GroupMapping(Map.of("stats", Set.of("staff"))));
-        try (UserRegister register = register()) {
-            new ProviderEnrolments(register, _ -> Optional.empty(), NamesElsewhere.NONE, groups, InstantSource.system())
-                    .enrol(new Claims(new Subject(uni, "4711"), "Ada", Optional.of(Set.of("staff", "admin"))));
-        }
+        UserRegister register = register();
+        new ProviderEnrolments(register, _ -> Optional.empty(), NamesElsewhere.NONE, groups, InstantSource.system())
+                .enrol(new Claims(new Subject(uni, "4711"), "Ada", Optional.of(Set.of("staff", "admin"))));
         assertThat(check(WITH_PROVIDER, "--user", "ada"))
                 .contains("ada has signed in through uni (4711)", "groups: stats\n", "apps: for-stats\n");
         assertThat(exit).isZero();

@@ -25,6 +25,7 @@ import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.server.Launchers;
+import org.carrel.store.ReplicatedStore;
 import org.carrel.trust.Reader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -263,10 +264,11 @@ class CheckTest {
     void an_empty_users_file_is_fine_once_a_user_was_added() throws Exception {
         new Written(directory).file(directory.resolve("users"), "");
         users = List.of();
-        Path auth = Files.createDirectories(Launchers.authDirectory(new Written(directory).settings()));
-        try (UserRegister register = UserRegister.open(auth, InstantSource.system())) {
+        Path records = Files.createDirectories(Launchers.storeDirectory(new Written(directory).settings()));
+        try (ReplicatedStore store = ReplicatedStore.open(records, InstantSource.system())) {
+            UserRegister register = new UserRegister(store, InstantSource.system());
             assertThat(text(check("log: plain\n"))).contains("there are no users yet");
-            new UserDesk(register, _ -> Optional.empty(), NamesElsewhere.NONE, Set.of(), InstantSource.system())
+            new UserDesk(register, _ -> Optional.empty(), NamesElsewhere.NONE, Set.of())
                     .add(new UserId("ada"), Optional.empty(), Set.of("admin"));
         }
         assertThat(text(check("log: plain\n"))).startsWith("carrel.yaml: 0 errors, 0 warnings\n");

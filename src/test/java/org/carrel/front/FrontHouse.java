@@ -30,6 +30,7 @@ import org.carrel.port.Audit;
 import org.carrel.port.Pages;
 import org.carrel.support.FakeUsers;
 import org.carrel.support.PemFiles;
+import org.carrel.support.Stores;
 
 /// Real Rserves behind a front and the public listener, with users who have tokens.
 final class FrontHouse implements AutoCloseable {
@@ -47,6 +48,7 @@ final class FrontHouse implements AutoCloseable {
         for (UserId user : List.of(RserveBench.ADA, BEN)) accounts.put(user, new Account(user, Set.of(), "1"));
         auth = Auth.open(
                 Files.createDirectory(state.resolve("auth")),
+                Stores.inMemory(InstantSource.system()),
                 user -> Optional.ofNullable(accounts.get(user)),
                 List.of(),
                 InstantSource.system(),
@@ -77,7 +79,6 @@ final class FrontHouse implements AutoCloseable {
         gateway.close(Duration.ZERO);
         bench.close();
         certificate.close();
-        auth.close();
     }
 
     private static final class NoPages implements Pages {

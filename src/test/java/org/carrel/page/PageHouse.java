@@ -42,6 +42,7 @@ import org.carrel.domain.visitor.VisitorLimits;
 import org.carrel.http.Answer;
 import org.carrel.http.Request;
 import org.carrel.http.RequestHead;
+import org.carrel.port.Accounts;
 import org.carrel.port.Admission;
 import org.carrel.port.Admission.Hindrance;
 import org.carrel.port.Admission.Verdict;
@@ -55,6 +56,7 @@ import org.carrel.support.FakeNotices;
 import org.carrel.support.FakePools;
 import org.carrel.support.FakePublishing;
 import org.carrel.support.RegisteredUsers;
+import org.carrel.support.Stores;
 import org.carrel.support.TestClock;
 import org.carrel.support.TestRequest;
 
@@ -125,6 +127,8 @@ final class PageHouse implements AutoCloseable {
         put("admin", Set.of("admin"), "1");
         auth = Auth.open(
                 directory,
+                Stores.inMemory(clock),
+                Accounts.BY_NAME,
                 Optional.empty(),
                 ((UserDirectory) user -> Optional.ofNullable(accounts.get(user))).or(registered.register),
                 List.of(new PlainPasswords()),
@@ -315,7 +319,5 @@ final class PageHouse implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
-        auth.close();
-    }
+    public void close() throws IOException {}
 }

@@ -1,6 +1,7 @@
 package org.carrel.remote;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -13,22 +14,23 @@ import org.carrel.auth.Auth;
 import org.carrel.auth.Enrolments;
 import org.carrel.auth.ProxyClaims;
 import org.carrel.auth.UserDirectory;
-import org.carrel.auth.register.UserRegister;
 import org.carrel.door.Door;
 import org.carrel.door.DoorLimits;
 import org.carrel.door.Lab;
 import org.carrel.door.PeerCalls;
 import org.carrel.legacy.LegacyBridge;
+import org.carrel.port.Accounts;
 import org.carrel.port.Admission;
 import org.carrel.port.Admission.Verdict;
 import org.carrel.port.Audit;
 import org.carrel.port.Node;
-import org.carrel.port.SharedUsers;
 import org.carrel.port.UserStatuses;
 import org.carrel.port.Views;
 import org.carrel.store.ReplicatedStore;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FakeNode;
+import org.carrel.support.MemoryDisk;
+import org.carrel.support.Stores;
 import org.carrel.trust.Role;
 import org.carrel.trust.Trust;
 
@@ -44,9 +46,15 @@ public final class PeerLab extends Lab {
 
     /// The node's replicated store; always the same one.
     public ReplicatedStore store(Trust trust) {
+        return store(trust, Duration.ofMillis(1));
+    }
+
+    /// @param replicationTimeout counts only in the first call for this node
+    ReplicatedStore store(Trust trust, Duration replicationTimeout) {
         return stores.computeIfAbsent(
                 trust,
-                _ -> keep(ReplicatedStore.open(directory.resolve("store-" + trust.node()), InstantSource.system())));
+                _ -> keep(new ReplicatedStore(
+                        new MemoryDisk(), InstantSource.system(), trust.node().value(), replicationTimeout)));
     }
 
     /// What the node answers to earlier versions; always the same one.
@@ -56,15 +64,21 @@ public final class PeerLab extends Lab {
 
     /// who signs in at a node
     Auth auth(Trust trust, UserDirectory users) throws IOException {
-        return keep(Auth.open(
+        return auth(trust, Stores.inMemory(InstantSource.system()), users);
+    }
+
+    Auth auth(Trust trust, ReplicatedStore store, UserDirectory users) throws IOException {
+        return Auth.open(
                 directory.resolve("auth-" + trust.node()),
+                store,
+                Accounts.BY_NAME,
                 Optional.of(trust.derive("cookies")),
                 users,
                 List.of(),
                 Enrolments.NONE,
                 ProxyClaims.NONE,
                 InstantSource.system(),
-                Audit.NONE));
+                Audit.NONE);
     }
 
     /// What a node answers the others. Nobody is admitted by it.
@@ -74,31 +88,15 @@ public final class PeerLab extends Lab {
     }
 
     NodeServer server(Trust trust, Views views, Node node, Admission admission, Auth auth) throws IOException {
-        return server(trust, views, node, admission, auth, register(trust));
-    }
 
-    NodeServer server(Trust trust, Views views, Node node, Admission admission, Auth auth, SharedUsers users) {
         return keep(new NodeServer(new NodeServer.Parts(
-                trust,
-                FakeAgent.NODE,
-                node,
-                views,
-                admission,
-                store(trust),
-                legacy(trust),
-                auth.proofs(),
-                users,
-                auth.codes())));
+                trust, FakeAgent.NODE, node, views, admission, store(trust), legacy(trust), auth.codes())));
     }
 
-    /// The users of a node whom no file names.
-    UserRegister register(Trust trust) throws IOException {
-        return register(trust, Duration.ofMillis(1));
-    }
-
-    /// @param patience with nodes that follow
-    UserRegister register(Trust trust, Duration patience) throws IOException {
-        return keep(UserRegister.open(directory.resolve("auth-" + trust.node()), InstantSource.system(), patience));
+    /// Makes the node follow the stores of these peers.
+    public StoreReplication follow(Trust trust, List<InetSocketAddress> peers) {
+        return keep(
+                new StoreReplication(trust.node(), lookout(), () -> peers, keep(new PeerCalls(trust)), store(trust)));
     }
 
     /// The same node, asked by another one through its door.

@@ -28,6 +28,7 @@ import org.carrel.door.OtherRole;
 import org.carrel.door.PeerCalls;
 import org.carrel.http.Header;
 import org.carrel.http.RequestId;
+import org.carrel.legacy.LegacyCursor;
 import org.carrel.port.Admission;
 import org.carrel.port.Admission.Verdict;
 import org.carrel.port.Begun;
@@ -68,8 +69,8 @@ class ProofsElsewhereTest {
         lab = new PeerLab(temp);
         owner = lab.node("owner", Lab.BOTH);
         gateway = lab.node("gateway", Lab.BOTH);
-        owners = lab.auth(owner, USERS);
-        gateways = lab.auth(gateway, USERS);
+        owners = lab.auth(owner, lab.store(owner), USERS);
+        gateways = lab.auth(gateway, lab.store(gateway), USERS);
     }
 
     @AfterEach
@@ -82,25 +83,20 @@ class ProofsElsewhereTest {
         return lab.door(node, DoorLimits.DEFAULT, nobody, agent, lab.server(node, agent, new FakeNode(), nobody, auth));
     }
 
-    private SharedNews news(Trust node, Auth auth, List<InetSocketAddress> doors) {
-        PeerCalls calls = lab.keep(new PeerCalls(node));
-        return lab.keep(SharedNews.ofProofs(node.node(), lab.lookout(), () -> doors, calls, auth.proofs()));
-    }
-
     @Test
     void a_sign_out_reaches_the_other_gateway_and_so_does_what_it_missed() throws Exception {
         TestRequest first = signedIn();
         TestRequest second = signedIn();
         Door door = door(owner, owners);
         List<InetSocketAddress> doors = List.of(door.address());
-        SharedNews news = news(gateway, gateways, doors);
+        StoreReplication news = lab.follow(gateway, doors);
         assertThat(holds(gateways, first)).isTrue();
         owners.signOut(first);
         Await.until("it is out at the other gateway", () -> !holds(gateways, first));
         news.close(); // cut off
         owners.signOut(second);
         assertThat(holds(gateways, second)).isTrue();
-        news(gateway, gateways, doors);
+        lab.follow(gateway, doors);
         Await.until("it hears what it missed", () -> !holds(gateways, second));
     }
 
@@ -109,11 +105,15 @@ class ProofsElsewhereTest {
         TestRequest request = signedIn();
         owners.signOut(request);
         // an agent that was taken over could make administrators' tokens
-        Door wrongRole = door(lab.node("agent-alone", Set.of(Role.AGENT)), owners);
+        Trust agentAlone = lab.node("agent-alone", Set.of(Role.AGENT));
+        lab.auth(agentAlone, lab.store(agentAlone), USERS).signOut(request);
+        Door wrongRole = door(agentAlone, owners);
         try (PeerLab others = new PeerLab(Files.createDirectory(temp.resolve("others")))) {
             Trust stranger = others.node("stranger", Lab.BOTH);
+            lab.auth(stranger, lab.store(stranger), USERS).signOut(request);
             Door strange = door(stranger, owners);
-            news(gateway, gateways, List.of(wrongRole.address(), strange.address()));
+            lab.follow(gateway, List.of(wrongRole.address(), strange.address()))
+                    .awaitCaughtUp(System.nanoTime() + Duration.ofSeconds(30).toNanos());
             Await.until(
                     "both were tried",
                     () -> wrongRole.counts().connections() > 0
@@ -121,7 +121,7 @@ class ProofsElsewhereTest {
             PeerCalls calls = lab.keep(new PeerCalls(gateway));
             assertThatExceptionOfType(OtherRole.class)
                     .isThrownBy(() -> NodeCalls.PROOFS.ask(
-                            calls, wrongRole.address(), new Words.AskProofs("", 0, 0), Duration.ofSeconds(20)));
+                            calls, wrongRole.address(), new LegacyCursor("", 0, 0), Duration.ofSeconds(20)));
         }
         assertThat(holds(gateways, request)).isTrue();
     }

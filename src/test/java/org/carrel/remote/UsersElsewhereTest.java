@@ -20,6 +20,7 @@ import org.carrel.door.DoorLimits;
 import org.carrel.door.Lab;
 import org.carrel.door.OtherRole;
 import org.carrel.door.PeerCalls;
+import org.carrel.legacy.LegacyCursor;
 import org.carrel.port.Admission;
 import org.carrel.port.Admission.Verdict;
 import org.carrel.support.Await;
@@ -50,9 +51,9 @@ class UsersElsewhereTest {
     void open() throws Exception {
         lab = new PeerLab(temp);
         Trust owner = lab.node("owner", Lab.BOTH);
-        teller = lab.register(owner);
-        desk = new UserDesk(teller, _ -> Optional.empty(), NamesElsewhere.NONE, Set.of(), InstantSource.system());
-        door = door(owner, teller);
+        teller = register(owner);
+        desk = new UserDesk(teller, _ -> Optional.empty(), NamesElsewhere.NONE, Set.of());
+        door = door(owner);
     }
 
     @AfterEach
@@ -60,28 +61,31 @@ class UsersElsewhereTest {
         lab.close();
     }
 
-    private Door door(Trust node, UserRegister register) throws IOException {
+    private Door door(Trust node) throws IOException {
         FakeAgent agent = new FakeAgent(0);
         Admission nobody = _ -> new Verdict.Absent();
-        NodeServer server =
-                lab.server(node, agent, new FakeNode(), nobody, lab.auth(node, _ -> Optional.empty()), register);
+        NodeServer server = lab.server(node, agent, new FakeNode(), nobody, lab.auth(node, _ -> Optional.empty()));
         return lab.door(node, DoorLimits.DEFAULT, nobody, agent, server);
     }
 
-    private SharedNews news(Trust node, UserRegister register) {
-        PeerCalls calls = lab.keep(new PeerCalls(node));
-        return lab.keep(SharedNews.ofUsers(node.node(), lab.lookout(), () -> List.of(door.address()), calls, register));
+    private UserRegister register(Trust node) throws IOException {
+        return new UserRegister(lab.store(node), InstantSource.system());
+    }
+
+    private StoreReplication follow(Trust node) {
+        return lab.follow(node, List.of(door.address()));
     }
 
     @Test
     void a_change_returns_when_the_other_nodes_know_it() throws Exception {
         Trust patient = lab.node("patient", Lab.BOTH);
-        teller = lab.register(patient, Duration.ofMinutes(1)); // however busy this machine is
-        desk = new UserDesk(teller, _ -> Optional.empty(), NamesElsewhere.NONE, Set.of(), InstantSource.system());
-        door = door(patient, teller);
+        teller = new UserRegister(
+                lab.store(patient, Duration.ofMinutes(1)), InstantSource.system()); // however busy this machine is
+        desk = new UserDesk(teller, _ -> Optional.empty(), NamesElsewhere.NONE, Set.of());
+        door = door(patient);
         Trust gateway = lab.node("gateway", Set.of(Role.GATEWAY));
-        UserRegister other = lab.register(gateway);
-        news(gateway, other);
+        UserRegister other = register(gateway);
+        follow(gateway);
         desk.add(BEN, HASH, Set.of());
         Await.until("it follows", () -> other.find(BEN).isPresent());
         desk.add(ADA, HASH, Set.of("stats"));
@@ -91,22 +95,22 @@ class UsersElsewhereTest {
     @Test
     void a_node_that_was_off_hears_what_it_missed() throws Exception {
         Trust gateway = lab.node("gateway", Set.of(Role.GATEWAY));
-        UserRegister other = lab.register(gateway);
-        SharedNews news = news(gateway, other);
+        UserRegister other = register(gateway);
+        StoreReplication news = follow(gateway);
         desk.add(ADA, HASH, Set.of("stats"));
         Await.until("it knows her", () -> other.find(ADA).isPresent());
         news.close();
         desk.disable(ADA);
         assertThat(other.find(ADA)).isPresent();
-        news(gateway, other);
+        follow(gateway);
         Await.until("it knows that she is out", () -> other.find(ADA).isEmpty());
     }
 
     @Test
     void a_node_that_only_runs_sessions_knows_groups_and_no_password() throws Exception {
         Trust agent = lab.node("agent", Set.of(Role.AGENT));
-        UserRegister other = lab.register(agent);
-        news(agent, other);
+        UserRegister other = register(agent);
+        follow(agent);
         desk.add(ADA, HASH, Set.of("stats"));
         Await.until("it knows her", () -> !other.groupsOf(ADA).isEmpty());
         assertThat(other.user(ADA).orElseThrow().administered().passwordHash()).isEmpty();
@@ -115,10 +119,19 @@ class UsersElsewhereTest {
     @Test
     void such_a_node_is_not_listened_to() throws Exception {
         Trust agent = lab.node("agent", Set.of(Role.AGENT));
-        Door wrongRole = door(agent, lab.register(agent));
+        new UserDesk(register(agent), _ -> Optional.empty(), NamesElsewhere.NONE, Set.of())
+                .add(ADA, HASH, Set.of("admin"));
+        Door wrongRole = door(agent);
+        Trust follower = lab.node("follower", Lab.BOTH);
+        UserRegister followed = register(follower);
+        lab.follow(follower, List.of(wrongRole.address()))
+                .awaitCaughtUp(System.nanoTime() + Duration.ofSeconds(30).toNanos());
+        assertThat(wrongRole.counts().connections()).isPositive();
+        assertThat(followed.list()).isEmpty();
+
         PeerCalls calls = lab.keep(new PeerCalls(lab.node("gateway", Lab.BOTH)));
         assertThatExceptionOfType(OtherRole.class)
                 .isThrownBy(() -> NodeCalls.USERS.ask(
-                        calls, wrongRole.address(), new Words.AskProofs("", 0, 0), Duration.ofSeconds(20)));
+                        calls, wrongRole.address(), new LegacyCursor("", 0, 0), Duration.ofSeconds(20)));
     }
 }

@@ -17,12 +17,11 @@ import org.carrel.domain.node.Metadata;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.RegisteredUser;
-import org.carrel.domain.user.RegisteredUser.Administered;
 import org.carrel.domain.user.RegisteredUser.Provided;
-import org.carrel.domain.user.RegisteredUser.State;
 import org.carrel.domain.user.Subject;
 import org.carrel.domain.user.UserId;
 import org.carrel.http.RequestId;
@@ -64,14 +63,12 @@ class SessionTokensTest {
 
     /// `ada` signed in by the provider, everybody else by a password of Carrel's own
     private Optional<RegisteredUser> user(UserId name) {
-        return Optional.of(new RegisteredUser(
-                name,
-                0,
-                FakeAgent.NOW,
-                Optional.of(SUBJECT).filter(_ -> name.value().equals("ada")),
-                new Provided(1, Set.of(), Optional.empty(), Optional.of(refreshToken)),
-                new Administered(1, State.ACTIVE, Set.of(), Optional.empty()),
-                FakeAgent.NOW));
+        return Optional.of(RegisteredUser.of(
+                        AccountId.derived(name, 0),
+                        0,
+                        FakeAgent.NOW,
+                        Optional.of(SUBJECT).filter(_ -> name.value().equals("ada")))
+                .with(Provided.NOTHING.confirmed(Set.of(), Optional.of(refreshToken), "test")));
     }
 
     private Optional<Status> answer(RegisteredUser user) {

@@ -20,6 +20,7 @@ import org.carrel.auth.register.UserDesk;
 import org.carrel.auth.register.UserRegister;
 import org.carrel.domain.user.UserId;
 import org.carrel.rest.Users;
+import org.carrel.store.ReplicatedStore;
 
 /// A register in a directory that goes with the JVM, and the post that invitations are sent by.
 public final class RegisteredUsers {
@@ -36,14 +37,14 @@ public final class RegisteredUsers {
             Path directory = Files.createTempDirectory("carrel-users");
             // in the order of their going: the last first
             directory.toFile().deleteOnExit();
-            for (String file : List.of("key", "register", "tokens", "revoked"))
-                directory.resolve(file).toFile().deleteOnExit();
-            register = UserRegister.open(directory, clock);
+            directory.resolve("key").toFile().deleteOnExit();
+            ReplicatedStore store = Stores.inMemory(clock);
+            register = new UserRegister(store, clock);
             UserDirectory file = user ->
                     inFile.get().stream().filter(it -> it.user().equals(user)).findFirst();
-            UserDesk desk = new UserDesk(register, file, NamesElsewhere.NONE, Set.of(), clock);
-            Auth auth = Auth.open(directory, file, List.of(), clock, _ -> {});
-            UserInvitations invitations = new UserInvitations(auth.signer(), desk, auth.endedInvitations(), clock);
+            UserDesk desk = new UserDesk(register, file, NamesElsewhere.NONE, Set.of());
+            Auth auth = Auth.open(directory, store, file, List.of(), clock, _ -> {});
+            UserInvitations invitations = new UserInvitations(auth.signer(), desk, auth.groupInvitations(), clock);
             users = new Users(
                     desk,
                     inFile,

@@ -38,6 +38,7 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
     private volatile long version;
     private volatile Optional<Fault> unreadable = Optional.empty();
     private Look last;
+    private Runnable listener = () -> {};
 
     /// what tells a changed file from the same one
     private record Look(FileTime modified, long bytes, Optional<Object> inode) {}
@@ -64,6 +65,12 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
     @Override
     public long version() {
         return version;
+    }
+
+    /// @param listener runs now, and whenever the file has been read again
+    public synchronized void onChange(Runnable listener) {
+        this.listener = listener;
+        listener.run();
     }
 
     Optional<Entry> entry(Owner user) {
@@ -124,6 +131,7 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
             if (!now.equals(last)) {
                 lines = read();
                 last = now;
+                listener.run();
                 version++;
             }
             unreadable = Optional.empty();

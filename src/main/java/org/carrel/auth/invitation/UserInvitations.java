@@ -9,7 +9,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.auth.Account;
-import org.carrel.auth.EndedInvitations;
+import org.carrel.auth.GroupInvitations;
 import org.carrel.auth.Signer;
 import org.carrel.auth.file.PasswordHash;
 import org.carrel.auth.register.UserDesk;
@@ -31,13 +31,13 @@ public final class UserInvitations {
 
     private final Signer signer;
     private final UserDesk users;
-    private final EndedInvitations ended;
+    private final GroupInvitations groupLinks;
     private final InstantSource clock;
 
-    public UserInvitations(Signer signer, UserDesk users, EndedInvitations ended, InstantSource clock) {
+    public UserInvitations(Signer signer, UserDesk users, GroupInvitations groupLinks, InstantSource clock) {
         this.signer = signer;
         this.users = users;
-        this.ended = ended;
+        this.groupLinks = groupLinks;
         this.clock = clock;
     }
 
@@ -64,19 +64,19 @@ public final class UserInvitations {
 
     /// For somebody who was added, or has forgotten the password.
     public Invitation of(RegisteredUser user, Duration life) {
-        return signed(ONE + " " + user.user() + " " + standing(user), life);
+        return signed(ONE + " " + user.user() + " " + standing(user), life, clock.millis());
     }
 
     /// For a class: whoever has it becomes a user in the group, until it has so many members.
-    public Invitation into(String group, int places, Duration life) {
+    public Invitation into(String group, int places, Duration life) throws IOException {
         require(places > 0 && places <= PLACES_MOST, "a group invitation must be for 1 to " + PLACES_MOST + " users");
         require(!group.equals(Account.ADMIN_GROUP), "a group invitation cannot be used to create administrators");
-        return signed(MANY + " " + group + " " + places, life);
+        return signed(MANY + " " + group + " " + places, life, groupLinks.issue(group));
     }
 
     /// All links into a group that were made until now, at every gateway.
     public void end(String group) throws IOException {
-        ended.end(group, LONGEST_LIFE);
+        groupLinks.revoke(group);
     }
 
     public Found find(String code) {
@@ -118,7 +118,7 @@ public final class UserInvitations {
 
     private Found find(String[] words) {
         if (words[0].equals(MANY)) {
-            if (ended.isOver(words[1], Instant.ofEpochMilli(Long.parseLong(words[4])))) return new Found.Over();
+            if (groupLinks.isRevoked(words[1], Long.parseLong(words[4]))) return new Found.Over();
             int places = Integer.parseInt(words[2]);
             long taken = users.list().stream()
                     .filter(it -> it.groups().contains(words[1]))
@@ -138,17 +138,17 @@ public final class UserInvitations {
                 + user.administered().passwordHash().orElse(""));
     }
 
-    private Invitation signed(String words, Duration life) {
+    private Invitation signed(String words, Duration life, long serial) {
         require(
                 life.isPositive() && life.compareTo(LONGEST_LIFE) <= 0,
                 "an invitation can be valid for at most 60 days");
         Instant now = clock.instant();
         Instant expires = Instant.ofEpochSecond(now.plus(life).getEpochSecond());
-        String text = words + " " + expires.getEpochSecond() + " " + now.toEpochMilli();
+        String text = words + " " + expires.getEpochSecond() + " " + serial;
         return new Invitation(signer.sign(PURPOSE, text), expires);
     }
 
-    /// @return what it is, two words about it, when it ends (seconds) and when it was made (milliseconds)
+    /// @return what it is, two words about it, when it ends (seconds) and its serial number
     private Optional<String[]> read(String code) {
         return signer.verify(PURPOSE, code)
                 .map(text -> text.split(" ", -1))

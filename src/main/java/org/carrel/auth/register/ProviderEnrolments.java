@@ -16,7 +16,6 @@ import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.GroupMapping;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.RegisteredUser;
-import org.carrel.domain.user.RegisteredUser.Administered;
 import org.carrel.domain.user.RegisteredUser.Provided;
 import org.carrel.domain.user.RegisteredUser.State;
 import org.carrel.domain.user.Transliteration;
@@ -70,9 +69,9 @@ public final class ProviderEnrolments implements Enrolments, Troubles {
             Optional<RegisteredUser> before = register.user(name.get());
             Optional<Enrolled.Refused> objection = objection(name.get(), before, claims);
             if (objection.isPresent()) return objection.get();
-            RegisteredUser after = before.filter(it -> !it.isRemoved())
-                    .map(it -> it.with(provided(it, claims, refreshToken)).seen(hour()))
-                    .orElseGet(() -> newcomer(name.get(), before, claims, refreshToken));
+            RegisteredUser user = before.filter(it -> !it.isRemoved())
+                    .orElseGet(() -> register.newcomer(name.get(), Optional.of(claims.subject())));
+            RegisteredUser after = signedIn(user, claims, refreshToken);
             if (before.equals(Optional.of(after)) || register.replace(before, after)) {
                 if (!mapping(claims).equals(GroupMapping.NONE)) untold.signedIn(name.get(), claims);
                 return new Enrolled.As(UserRegister.account(after));
@@ -89,7 +88,7 @@ public final class ProviderEnrolments implements Enrolments, Troubles {
         if (holder.filter(it -> it.administered().state() == State.DISABLED).isPresent())
             return Optional.of(
                     new Enrolled.Refused("disabled", "Your account is disabled. Ask an administrator to enable it."));
-        if (before.isEmpty() && register.isFull())
+        if (holder.isEmpty() && register.isFull())
             return Optional.of(new Enrolled.Refused(
                     "full",
                     "The maximum number of users has been reached. Ask"
@@ -118,27 +117,14 @@ public final class ProviderEnrolments implements Enrolments, Troubles {
         };
     }
 
-    private RegisteredUser newcomer(
-            UserId name, Optional<RegisteredUser> removed, Claims claims, Optional<String> refreshToken) {
-        long revision = register.nextRevision(removed);
-        return new RegisteredUser(
-                name,
-                removed.map(it -> it.generation() + 1).orElse(0),
-                clock.instant().truncatedTo(ChronoUnit.MILLIS),
-                Optional.of(claims.subject()),
-                new Provided(revision, mapped(claims).orElse(Set.of()), Optional.empty(), refreshToken),
-                new Administered(revision, State.ACTIVE, Set.of(), Optional.empty()),
-                hour());
+    private RegisteredUser signedIn(RegisteredUser user, Claims claims, Optional<String> refreshToken) {
+        return user.with(provided(user, claims, refreshToken)).seen(hour());
     }
 
-    /// What is newly said of somebody who is here; the same when it is nothing new.
+    /// What the provider now reports about a user; equal to the user's present part if nothing has changed.
     Provided provided(RegisteredUser user, Claims claims, Optional<String> refreshToken) {
         Provided known = user.provided();
-        Provided now =
-                new Provided(known.revision(), mapped(claims).orElse(known.groups()), Optional.empty(), refreshToken);
-        return now.equals(known)
-                ? known
-                : new Provided(register.nextRevision(Optional.of(user)), now.groups(), now.out(), now.refreshToken());
+        return known.confirmed(mapped(claims).orElse(known.groups()), refreshToken, register.writer());
     }
 
     private Optional<Set<String>> mapped(Claims claims) {

@@ -155,14 +155,7 @@ final class SubjectChecks {
                 user.user(),
                 provider,
                 why);
-        Provided known = user.provided();
-        return change(
-                user,
-                new Provided(
-                        register.nextRevision(Optional.of(user)),
-                        known.groups(),
-                        Optional.of(why),
-                        known.refreshToken()));
+        return change(user, user.provided().suspended(why, register.writer()));
     }
 
     private boolean change(RegisteredUser user, Provided now) throws IOException, InterruptedException {

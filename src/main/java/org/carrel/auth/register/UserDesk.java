@@ -1,22 +1,19 @@
 package org.carrel.auth.register;
 
 import java.io.IOException;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.carrel.auth.Account;
 import org.carrel.auth.UserDirectory;
 import org.carrel.auth.file.PasswordHash;
 import org.carrel.auth.register.NamesElsewhere.Standing;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.RegisteredUser.Administered;
-import org.carrel.domain.user.RegisteredUser.Provided;
-import org.carrel.domain.user.RegisteredUser.State;
 import org.carrel.domain.user.Subject;
 import org.carrel.domain.user.UserId;
 
@@ -27,22 +24,15 @@ public final class UserDesk {
     private final UserDirectory file;
     private final NamesElsewhere elsewhere;
     private final Set<ProviderId> proxies;
-    private final InstantSource clock;
 
     /// @param file      whose users keep their names
     /// @param elsewhere asked before somebody new gets a name
     /// @param proxies   sign people in, and can't ask them again who they are
-    public UserDesk(
-            UserRegister register,
-            UserDirectory file,
-            NamesElsewhere elsewhere,
-            Set<ProviderId> proxies,
-            InstantSource clock) {
+    public UserDesk(UserRegister register, UserDirectory file, NamesElsewhere elsewhere, Set<ProviderId> proxies) {
         this.register = register;
         this.file = file;
         this.elsewhere = elsewhere;
         this.proxies = Set.copyOf(proxies);
-        this.clock = clock;
     }
 
     public sealed interface Outcome {
@@ -76,7 +66,7 @@ public final class UserDesk {
             return new Outcome.Refused(name + " is defined in the users file; edit the user there, or"
                     + " remove the user from that file and try again");
         return switch (elsewhere.of(name)) {
-            case Standing.Free() -> take(name, password, groups);
+            case Standing.Free() -> create(name, () -> register.newcomer(name, Optional.empty()), password, groups);
             case Standing.Taken(var at) ->
                 new Outcome.Refused(name + " is defined in the users file on " + at
                         + "; choose a different name, or import that file with `carrel user import`");
@@ -90,10 +80,11 @@ public final class UserDesk {
     /// sign-in.
     public Outcome takeOver(UserId name, PasswordHash password, Set<String> groups)
             throws IOException, InterruptedException {
-        return take(name, Optional.of(password), groups);
+        return create(name, () -> register.fromUsersFile(name), Optional.of(password), groups);
     }
 
-    private Outcome take(UserId name, Optional<PasswordHash> password, Set<String> groups)
+    private Outcome create(
+            UserId name, Supplier<RegisteredUser> account, Optional<PasswordHash> password, Set<String> groups)
             throws IOException, InterruptedException {
         if (Account.isReserved(name))
             return new Outcome.Refused(name + " is a reserved system name; choose a different name");
@@ -102,26 +93,20 @@ public final class UserDesk {
             if (before.filter(it -> !it.isRemoved()).isPresent())
                 return new Outcome.Refused(
                         "the user " + name + " already exists; edit that user, or choose a different name");
-            if (before.isEmpty() && register.isFull())
+            if (register.isFull())
                 return new Outcome.Refused(
-                        "the limit of " + UserRegister.USERS_MOST + " users has been reached; remove some users first");
-            Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
-            RegisteredUser after = new RegisteredUser(
-                    name,
-                    before.map(it -> it.generation() + 1).orElse(0),
-                    now,
-                    Optional.empty(),
-                    Provided.NOTHING,
-                    new Administered(
-                            register.nextRevision(before), State.ACTIVE, groups, password.map(PasswordHash::text)),
-                    Instant.EPOCH);
+                        "the limit of " + UserRegister.USERS_MOST + " users, including removed ones, has been reached");
+            Administered initial = Administered.NEW
+                    .withGroups(groups, register.writer())
+                    .withPassword(password.map(PasswordHash::text).orElse(""), register.writer());
+            RegisteredUser after = account.get().with(initial);
             if (register.replace(before, after)) return new Outcome.Done(after);
         }
     }
 
     /// Beside those that a provider gives.
     public Outcome groups(UserId name, Set<String> groups) throws IOException, InterruptedException {
-        return change(name, it -> new Administered(it.revision(), it.state(), groups, it.passwordHash()));
+        return change(name, it -> it.withGroups(groups, register.writer()));
     }
 
     /// Whether this user may have a password of Carrel's own: to sign in, or, who comes by a proxy, to prove who they
@@ -141,26 +126,41 @@ public final class UserDesk {
         if (user.filter(it -> !mayHavePassword(it)).isPresent())
             return new Outcome.Refused(name + " signs in through the identity provider "
                     + user.get().subject().get().provider() + "; change the password there");
-        return change(
-                name, it -> new Administered(it.revision(), it.state(), it.groups(), Optional.of(password.text())));
+        return change(name, it -> it.withPassword(password.text(), register.writer()));
     }
 
     /// Out at once, open pages included; sessions run on.
     public Outcome disable(UserId name) throws IOException, InterruptedException {
-        return change(name, it -> in(State.DISABLED, it));
+        return change(name, it -> it.disable(register.writer()));
     }
 
     public Outcome enable(UserId name) throws IOException, InterruptedException {
-        return change(name, it -> in(State.ACTIVE, it));
+        return change(name, Administered::enable);
     }
 
-    /// The name is free then, and whoever gets it gets the files that are left.
+    /// The name becomes free. A newcomer who gets it inherits nothing, unless an administrator calls [#handOver].
     public Outcome remove(UserId name) throws IOException, InterruptedException {
-        return change(name, it -> new Administered(it.revision(), State.REMOVED, Set.of(), Optional.empty()));
+        Outcome outcome = change(name, Administered::remove);
+        // A user who is still in the users file is the same person, and keeps the files and apps.
+        if (outcome instanceof Outcome.Done(var removed) && file.find(name).isPresent()) {
+            register.noteUsersOutsideRegistry(List.of(name));
+            register.handOver(removed.id(), register.idOf(name));
+        }
+        return outcome;
     }
 
-    private static Administered in(State state, Administered it) {
-        return new Administered(it.revision(), state, it.groups(), it.passwordHash());
+    /// Gives the files and apps of a removed user to another user. Tokens and sign-ins are never handed over.
+    /// @param from the removed user's name, which the heir may have now
+    /// @return the reason if the hand-over was refused
+    public Optional<String> handOver(UserId from, UserId heir) throws IOException {
+        if (user(heir).isEmpty() && file.find(heir).isEmpty())
+            return Optional.of("the user " + heir + " does not exist; add the user first");
+        Optional<AccountId> removed = register.lastAbandoned(from);
+        if (removed.isEmpty())
+            return Optional.of("there is no removed user named " + from + " whose files and apps have no owner; if "
+                    + from + " is still a user, remove that user first");
+        register.handOver(removed.get(), register.idOf(heir));
+        return Optional.empty();
     }
 
     private Outcome change(UserId name, UnaryOperator<Administered> change) throws IOException, InterruptedException {
@@ -169,9 +169,7 @@ public final class UserDesk {
             if (before.isEmpty()) return new Outcome.Unknown();
             Administered now = change.apply(before.get().administered());
             if (now.equals(before.get().administered())) return new Outcome.Done(before.get());
-            RegisteredUser after = before.get()
-                    .with(new Administered(
-                            register.nextRevision(before), now.state(), now.groups(), now.passwordHash()));
+            RegisteredUser after = before.get().with(now);
             if (register.replace(before, after)) return new Outcome.Done(after);
         }
     }

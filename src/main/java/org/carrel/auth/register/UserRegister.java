@@ -1,237 +1,341 @@
 package org.carrel.auth.register;
 
 import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.carrel.auth.Account;
-import org.carrel.auth.NewsLog;
 import org.carrel.auth.UserDirectory;
 import org.carrel.auth.file.PasswordHash;
 import org.carrel.auth.file.UserLines;
-import org.carrel.domain.machine.NodeId;
+import org.carrel.auth.file.UsersFile;
+import org.carrel.domain.replication.Latest;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.NameHistory;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.Subject;
 import org.carrel.domain.user.UserId;
-import org.carrel.port.News;
-import org.carrel.port.SharedUsers;
+import org.carrel.port.Accounts;
 import org.carrel.port.Troubles;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.carrel.store.NodeGroup;
+import org.carrel.store.RecordType;
+import org.carrel.store.ReplicatedMap;
+import org.carrel.store.ReplicatedStore;
 
-/// All users whom no file names, whole on every node: in memory, in one file, and told to the others. At most
-/// `USERS_MOST`, removed ones among them. Nobody is forgotten by time: their files stay too, and a name that was free
-/// again would lead its next owner to them.
-public final class UserRegister implements UserDirectory, SharedUsers, Troubles, AutoCloseable {
+/// The user registry: all accounts that are not in a users file, and which account has which name. Removed accounts
+/// are never forgotten, so that a newcomer with the same name can be told apart from them. Reading never blocks.
+public final class UserRegister implements UserDirectory, Accounts, Troubles {
     public static final int USERS_MOST = 100_000;
-    private static final Logger LOG = LoggerFactory.getLogger(UserRegister.class);
-    private static final int CROWDED = USERS_MOST / 10 * 9;
-    /// A node that follows has heard a change in a few ms; one that has just died is waited for so long.
-    private static final Duration TOLD = Duration.ofSeconds(1);
+
+    private static final int NEARLY_FULL = USERS_MOST / 10 * 9;
+    /// Belongings can be handed over again when their new owner is removed.
+    private static final int MAX_HAND_OVERS = 16;
+
+    /// By account ID. Agents need the groups for quotas and idle rules.
+    private static final RecordType<RegisteredUser> USERS = RecordType.of(
+                    "users", RegisteredUser.class, RegisteredUser::merged, USERS_MOST)
+            .readByAgentsAs(RegisteredUser::withoutSecrets)
+            .validIf((id, user) -> id.equals(user.id().value()));
+    /// The generation of each name that was seen in a users file.
+    private static final RecordType<Integer> FILE_USERS = RecordType.of(
+                    "file-users", Integer.class, Math::max, USERS_MOST)
+            .readBy(NodeGroup.ALL_NODES)
+            .validIf((name, _) -> UserId.isWellFormed(name));
+    /// By the ID of the removed account.
+    private static final RecordType<HandOver> HAND_OVERS = RecordType.of(
+                    "hand-overs", HandOver.class, HandOver::merged, USERS_MOST)
+            .readBy(NodeGroup.ALL_NODES);
 
     private final InstantSource clock;
-    private final Duration patience;
-    private final NewsLog<RegisteredUser> log;
-    private final Followers followers = new Followers();
-    private final Map<UserId, Entry> users = new ConcurrentHashMap<>();
-    private final Map<Subject, UserId> bySubject = new ConcurrentHashMap<>();
-    private final RegisterFile file;
-    private volatile long version;
+    private final ReplicatedMap<RegisteredUser> users;
+    private final ReplicatedMap<Integer> fileUsers;
+    private final ReplicatedMap<HandOver> handOvers;
+    private final Map<UserId, NameHistory> histories = new ConcurrentHashMap<>();
+    private final Map<UserId, Entry> byName = new ConcurrentHashMap<>();
+    private final Map<Subject, Set<AccountId>> bySubject = new ConcurrentHashMap<>();
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final AtomicLong version = new AtomicLong();
+    /// Held while the indexes change. It is taken under a map's lock, so nothing may be written while it is held.
+    private final Object indexing = new Object();
 
-    /// @param account while somebody may come in as this user
+    /// @param account present while the user may sign in
     private record Entry(RegisteredUser user, Optional<Account> account) {}
 
-    private UserRegister(Path file, InstantSource clock, Duration patience) throws IOException {
+    record HandOver(Latest<AccountId> heir) {
+        HandOver merged(HandOver other) {
+            return new HandOver(heir.merged(other.heir));
+        }
+    }
+
+    public UserRegister(ReplicatedStore store, InstantSource clock) throws IOException {
         this.clock = clock;
-        this.patience = patience;
-        this.log = new NewsLog<>(clock);
-        this.file = RegisterFile.open(file, this::keep);
-        users.values().forEach(it -> tell(it.user()));
-    }
-
-    /// @param directory where a file `register` is, or will be
-    public static UserRegister open(Path directory, InstantSource clock) throws IOException {
-        return open(directory, clock, TOLD);
-    }
-
-    /// @param patience with other nodes that have followed and don't ask on
-    public static UserRegister open(Path directory, InstantSource clock, Duration patience) throws IOException {
-        return new UserRegister(directory.resolve("register"), clock, patience);
+        users = store.map(USERS);
+        fileUsers = store.map(FILE_USERS);
+        handOvers = store.map(HAND_OVERS);
+        users.subscribe((_, user) -> index(user));
+        fileUsers.subscribe((name, generation) -> indexFileUser(new UserId(name), generation));
+        handOvers.subscribe((_, _) -> changed());
     }
 
     @Override
     public Optional<Account> find(Owner user) {
-        return Optional.ofNullable(users.get(user)).flatMap(Entry::account);
+        return Optional.ofNullable(byName.get(user)).flatMap(Entry::account);
     }
 
-    /// Also of somebody who is out: their sessions run on, by the same rules.
+    /// Also for a disabled user, whose sessions keep running under the same rules.
     @Override
     public Set<String> groupsOf(Owner user) {
-        return Optional.ofNullable(users.get(user))
-                .filter(it -> !it.user().isRemoved())
+        return Optional.ofNullable(byName.get(user))
                 .map(it -> it.user().groups())
                 .orElse(Set.of());
     }
 
-    @Override
-    public long version() {
-        return version;
-    }
-
-    /// also somebody who was removed
+    /// The account that has this name, or that had it last and was removed.
     public Optional<RegisteredUser> user(UserId name) {
-        return Optional.ofNullable(users.get(name)).map(Entry::user);
+        return Optional.ofNullable(byName.get(name)).map(Entry::user);
     }
 
-    /// Whoever that is here by now.
+    /// Two gateways can give one person two names during a partition. The account that was created first is used.
     Optional<RegisteredUser> user(Subject subject) {
-        return Optional.ofNullable(bySubject.get(subject)).flatMap(this::user).filter(it -> !it.isRemoved());
+        return bySubject.getOrDefault(subject, Set.of()).stream()
+                .flatMap(id -> historyOf(id.firstName()).currentNameOf(id).flatMap(this::user).stream())
+                .filter(it -> it.subject().equals(Optional.of(subject)))
+                .min(Comparator.comparing(RegisteredUser::since).thenComparing(RegisteredUser::id));
     }
 
-    /// All that weren't removed, by name.
+    /// All users that were not removed, sorted by name.
     public List<RegisteredUser> list() {
-        return users.values().stream()
+        return byName.values().stream()
                 .map(Entry::user)
                 .filter(it -> !it.isRemoved())
-                .sorted((one, other) -> one.user().compareTo(other.user()))
+                .sorted(Comparator.comparing(RegisteredUser::user))
                 .toList();
     }
 
-    boolean isFull() {
-        return users.size() >= USERS_MOST;
-    }
-
-    /// For the next change of a user: higher than all that are known, and as late as it is, so that of two changes in
-    /// places that don't hear each other the later one counts.
-    long nextRevision(Optional<RegisteredUser> present) {
-        long known = present.map(RegisteredUser::revision).orElse(0L);
-        return Math.max(clock.millis(), known + 1);
-    }
-
-    /// Returns when the other nodes know it too, or don't answer.
-    /// @param before what the change was made of
-    /// @return false when that has changed meanwhile: the caller looks again
-    boolean replace(Optional<RegisteredUser> before, RegisteredUser after) throws IOException, InterruptedException {
-        long position;
-        boolean changed;
-        synchronized (this) {
-            if (!user(after.user()).equals(before)) return false;
-            Optional<RegisteredUser> same = after.subject().flatMap(this::user);
-            if (same.filter(it -> !it.user().equals(after.user())).isPresent()) return false;
-            Optional<Account> was = find(after.user());
-            position = write(List.of(after));
-            changed = !find(after.user()).equals(was);
-        }
-        if (changed) followers.await(position, patience);
-        return true;
-    }
-
-    @Override
-    public News<RegisteredUser> after(NodeId by, String run, long position, Duration patience)
-            throws InterruptedException {
-        followers.heard(by, log.known(run, position));
-        return log.after(run, position, SharedUsers.MOST, patience);
-    }
-
-    @Override
-    public synchronized void learn(Collection<RegisteredUser> told) throws IOException {
-        List<RegisteredUser> changed = new ArrayList<>();
-        for (RegisteredUser it : told) {
-            Optional<RegisteredUser> present = user(it.user());
-            if (present.isEmpty() && users.size() + changed.size() >= USERS_MOST) {
-                LOG.error(
-                        "the user registry is full, so a user record from another node was not stored user={}",
-                        it.user());
-                continue;
-            }
-            RegisteredUser merged = present.map(it::merged).orElse(it);
-            if (!present.equals(Optional.of(merged))) changed.add(merged);
-        }
-        if (!changed.isEmpty()) write(changed);
-    }
-
-    /// @return the position of the last one
-    private long write(List<RegisteredUser> changed) throws IOException {
-        boolean lasting = false;
-        long position = 0;
-        for (RegisteredUser it : changed) {
-            lasting |= keep(it);
-            position = tell(it);
-        }
-        file.write(changed, () -> users.values().stream().map(Entry::user).toList(), users.size(), lasting);
-        return position;
-    }
-
-    private long tell(RegisteredUser it) {
-        return log.put(it.user().value(), Instant.MAX, _ -> it);
-    }
-
-    /// @return whether it changes what somebody may do
-    private boolean keep(RegisteredUser it) {
-        Entry now = new Entry(it, it.isActive() ? Optional.of(account(it)) : Optional.empty());
-        Entry before = users.put(it.user(), now);
-        if (before != null) before.user().subject().ifPresent(subject -> bySubject.remove(subject, it.user()));
-        // two gateways that didn't hear each other may have given one person two names: the first counts
-        if (!it.isRemoved()) it.subject().ifPresent(subject -> bySubject.merge(subject, it.user(), this::earlier));
-        if (before != null && before.account().equals(now.account())) return false;
-        version++;
-        return true;
-    }
-
-    private UserId earlier(UserId one, UserId other) {
-        return Comparator.comparing((UserId name) -> user(name).orElseThrow().since())
-                                .thenComparing(Comparator.naturalOrder())
-                                .compare(one, other)
-                        <= 0
-                ? one
-                : other;
-    }
-
-    static Account account(RegisteredUser it) {
-        String proof = it.subject()
-                .map(subject -> it.generation() + " " + subject.provider() + " " + subject.id())
-                .orElse(it.administered().passwordHash().orElse(""));
-        return new Account(it.user(), it.groups(), Account.stampOf(proof));
-    }
-
-    /// Those who sign in by a password of Carrel's own.
+    /// For users who sign in with a password in Carrel.
     public Optional<UserLines.Entry> byPassword(UserId name) {
-        Optional<Account> account = find(name);
-        return account.flatMap(it -> user(name)
-                .flatMap(user -> user.administered().passwordHash())
-                .map(hash -> new UserLines.Entry(it, new PasswordHash(hash))));
+        return Optional.ofNullable(byName.get(name))
+                .flatMap(entry -> entry.account()
+                        .flatMap(account -> entry.user()
+                                .administered()
+                                .passwordHash()
+                                .map(hash -> new UserLines.Entry(account, new PasswordHash(hash)))));
     }
 
-    /// Lines that don't count, and whether soon nobody new can come.
+    public NameHistory historyOf(UserId name) {
+        return histories.getOrDefault(name, NameHistory.unused(name));
+    }
+
+    /// The stored records, by account ID.
+    public ReplicatedMap<RegisteredUser> records() {
+        return users;
+    }
+
+    @Override
+    public AccountId idOf(UserId name) {
+        return user(name)
+                .filter(it -> !it.isRemoved())
+                .map(RegisteredUser::id)
+                .orElseGet(() -> historyOf(name).currentId());
+    }
+
+    @Override
+    public AccountId idAt(UserId name, Instant time) {
+        return historyOf(name).idAt(time);
+    }
+
+    @Override
+    public Optional<UserId> nameOf(AccountId account) {
+        AccountId owner = account;
+        for (int step = 0; step < MAX_HAND_OVERS && isRemoved(owner); step++) {
+            Optional<AccountId> heir = heirOf(owner);
+            if (heir.isEmpty()) break;
+            owner = heir.get();
+        }
+        return historyOf(owner.firstName()).currentNameOf(owner);
+    }
+
+    @Override
+    public boolean isRemoved(AccountId account) {
+        return historyOf(account.firstName()).isRemoved(account);
+    }
+
+    @Override
+    public long version() {
+        return version.get();
+    }
+
+    @Override
+    public void onChange(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    /// Keeps the accounts of the users file's users up to date. A name in the file can outlive a registered account.
+    public void follow(UsersFile file) {
+        file.onChange(() -> noteUsersOutsideRegistry(
+                file.accounts().stream().map(Account::user).toList()));
+        users.subscribe((_, user) -> {
+            if (user.isRemoved() && file.find(user.user()).isPresent()) noteUsersOutsideRegistry(List.of(user.user()));
+        });
+    }
+
+    /// Records that these names have been in use, so that a newcomer who gets one later inherits nothing. Every node
+    /// computes the same records for the same names.
+    public void noteUsersOutsideRegistry(Collection<UserId> names) {
+        Map<String, Integer> generations = new HashMap<>();
+        for (UserId name : names)
+            if (user(name).map(RegisteredUser::isRemoved).orElse(true))
+                generations.put(name.value(), historyOf(name).generationInUsersFile());
+        fileUsers.merge(generations);
+    }
+
+    /// An account for somebody who inherits nothing from earlier users of the name. It is stored by [#replace].
+    RegisteredUser newcomer(UserId name, Optional<Subject> subject) {
+        int generation = historyOf(name).nextGeneration();
+        Instant since = NewAccountIds.creationTime(clock.instant(), writer().hashCode());
+        return RegisteredUser.of(NewAccountIds.of(name, generation, since, subject), generation, since, subject);
+    }
+
+    /// The account of a user of a users file, with the ID that the user already has. It is stored by [#replace].
+    RegisteredUser fromUsersFile(UserId name) {
+        int generation = historyOf(name).generationInUsersFile();
+        return RegisteredUser.of(
+                AccountId.derived(name, generation),
+                generation,
+                clock.instant().truncatedTo(ChronoUnit.MILLIS),
+                Optional.empty());
+    }
+
+    boolean isFull() {
+        return users.all().size() >= USERS_MOST;
+    }
+
+    String writer() {
+        return users.writer();
+    }
+
+    /// Stores a change even if the disk is full, and returns when the other nodes have it or do not respond.
+    /// @param before the account that had the name when the change was made
+    /// @return false if that account has changed meanwhile; the caller must look again
+    boolean replace(Optional<RegisteredUser> before, RegisteredUser after) throws IOException {
+        long versionBefore = version();
+        // The map's own lock also keeps out changes from other nodes.
+        synchronized (users) {
+            if (!user(after.user()).equals(before)) return false;
+            boolean isNew = users.get(after.id().value()).isEmpty();
+            if (isNew && after.subject().flatMap(this::user).isPresent()) return false;
+            users.enforce(after.id().value(), _ -> after);
+        }
+        if (version() != versionBefore) users.awaitReplication();
+        return true;
+    }
+
+    /// The last removed account with this name whose belongings nobody owns.
+    Optional<AccountId> lastAbandoned(UserId name) {
+        return Stream.concat(
+                        user(name).map(RegisteredUser::id).stream(),
+                        historyOf(name).allIds())
+                .filter(id -> isRemoved(id) && nameOf(id).isEmpty())
+                .findFirst();
+    }
+
+    void handOver(AccountId removed, AccountId heir) throws IOException {
+        handOvers.update(
+                removed.value(),
+                known -> new HandOver(known.map(it -> it.heir().set(heir, writer()))
+                        .orElseGet(() -> new Latest<>(1, writer(), heir))));
+        handOvers.awaitReplication();
+    }
+
+    private Optional<AccountId> heirOf(AccountId removed) {
+        AccountId id = historyOf(removed.firstName())
+                .find(removed)
+                .map(RegisteredUser::id)
+                .orElse(removed);
+        return handOvers.get(id.value()).map(it -> it.heir().value());
+    }
+
+    private void index(RegisteredUser stored) {
+        boolean matters;
+        synchronized (indexing) {
+            NameHistory before = historyOf(stored.id().firstName());
+            NameHistory history = before.with(stored);
+            histories.put(history.name(), history);
+            stored.subject()
+                    .ifPresent(subject -> bySubject
+                            .computeIfAbsent(subject, _ -> ConcurrentHashMap.newKeySet())
+                            .add(stored.id()));
+            RegisteredUser holder = history.holder().orElseThrow();
+            matters = indexByName(holder);
+            for (RegisteredUser renamed : history.renamed())
+                if (!histories.containsKey(renamed.user())) matters |= indexByName(renamed);
+            for (RegisteredUser renamed : before.renamed())
+                if (renamed.id().equals(holder.id()) && !histories.containsKey(renamed.user()))
+                    byName.remove(renamed.user());
+        }
+        if (matters) changed();
+    }
+
+    /// @return whether anything has changed that decides about access
+    private boolean indexByName(RegisteredUser user) {
+        Entry now = new Entry(user, user.isActive() ? Optional.of(account(user)) : Optional.empty());
+        Entry before = byName.put(user.user(), now);
+        return before == null
+                || !before.account().equals(now.account())
+                || !before.user().id().equals(user.id())
+                || !before.user().administered().equals(user.administered());
+    }
+
+    private void indexFileUser(UserId name, int generation) {
+        synchronized (indexing) {
+            histories.put(name, historyOf(name).inUsersFile(generation));
+        }
+        changed();
+    }
+
+    private void changed() {
+        version.incrementAndGet();
+        listeners.forEach(Runnable::run);
+    }
+
+    /// The stamp ties a sign-in to the account, because a password hash has a random salt. Earlier versions compute
+    /// the same stamp.
+    static Account account(RegisteredUser user) {
+        String credential = user.subject()
+                .map(subject -> user.generation() + " " + subject.provider() + " " + subject.id())
+                .orElse(user.administered().passwordHash().orElse(""));
+        return new Account(user.user(), user.groups(), Account.stampOf(credential));
+    }
+
     @Override
     public List<Trouble> present() {
-        List<Trouble> all = new ArrayList<>();
-        for (String fault : file.faults())
-            all.add(new Trouble(
+        List<Trouble> problems = new ArrayList<>();
+        for (RegisteredUser user : list())
+            if (!user.user().equals(user.id().firstName()) && problems.size() < Troubles.MOST)
+                problems.add(new Trouble(
+                        "users",
+                        "two users were created with the name " + user.id().firstName()
+                                + " while nodes could not reach each other; one of them is now named " + user.user(),
+                        "tell that user the new name. To change the name, remove the user, add a new user, and run `carrel user hand-over "
+                                + user.user() + " NEW_USER`"));
+        if (users.all().size() >= NEARLY_FULL)
+            problems.add(new Trouble(
                     "users",
-                    fault,
-                    "in a cluster, the damaged user record is restored automatically"
-                            + " from other nodes; on a single node, add the user again"));
-        if (users.size() >= CROWDED)
-            all.add(new Trouble(
-                    "users",
-                    users.size() + " users are in the user registry, and the limit is " + USERS_MOST,
+                    users.all().size() + " users are in the user registry, and the limit is " + USERS_MOST,
                     "remove users who no longer need access"));
-        return all;
-    }
-
-    @Override
-    public synchronized void close() throws IOException {
-        file.close();
+        return problems;
     }
 }

@@ -10,17 +10,21 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.domain.Require;
+import org.carrel.domain.replication.Latest;
+import org.carrel.domain.replication.Right;
+import org.carrel.domain.replication.Rights;
 
-/// A user whom no file names: somebody for whom a provider vouched, or who was added here.
+/// An account in the user registry: a user who signed in through an identity provider, or was added in Carrel.
 ///
-/// Every node keeps them all, and two that couldn't hear each other may both have changed one. So what the provider
-/// says and what is said here are two parts, of which the newer revision counts: a new group in the directory doesn't
-/// undo that an administrator disabled somebody.
-/// @param generation rises when a removed user's name goes to somebody new
-/// @param since      the first sign-in, or when the user was added
-/// @param subject    who it is at a provider; empty: signs in by a password of Carrel's own
-/// @param seen       the last sign-in, to the hour
+/// This is a record of the replicated store, so its component names are a storage format. Every field is merged
+/// separately. A removal, a disabling or a lost group wins over any concurrent change.
+/// @param user       the current name, which differs from the ID's first name only after a name conflict
+/// @param generation how many accounts had the first name before
+/// @param since      when the user was added or first signed in
+/// @param subject    the user's ID at an identity provider; empty if the user signs in with a password in Carrel
+/// @param seen       the last sign-in, rounded down to the hour
 public record RegisteredUser(
+        AccountId id,
         UserId user,
         int generation,
         Instant since,
@@ -30,134 +34,220 @@ public record RegisteredUser(
         Instant seen) {
     public static final int GROUPS_MOST = 64;
     public static final int REFRESH_TOKEN_MOST = 8_192;
-    private static final int HASH_MOST = 256;
+
+    private static final int MAX_HASH_LENGTH = 256;
     private static final Pattern GROUP = Pattern.compile("[A-Za-z0-9_.@-]{1,64}");
+    private static final Latest<String> NO_TEXT = Latest.initial("");
 
     public RegisteredUser {
         require(generation >= 0, "a user's generation number cannot be negative");
+        // Only the fact of the removal is kept, so that no node that missed it can bring the user back.
+        if (administered.removed) provided = Provided.NOTHING;
     }
 
-    /// What the provider says.
-    /// @param groups       those that the settings map, by their names here
-    /// @param out          why nobody is let in as this user: the directory said so
-    /// @param refreshToken by which it is asked again, sealed; only gateways have it
-    public record Provided(long revision, Set<String> groups, Optional<String> out, Optional<String> refreshToken) {
-        public static final Provided NOTHING = new Provided(0, Set.of(), Optional.empty(), Optional.empty());
+    /// What the identity provider reports.
+    /// @param allowed        revoked while the provider reports the user as disabled or unknown
+    /// @param reason         why `allowed` was last revoked
+    /// @param sealedToken    the encrypted refresh token, or `""`; only gateways have it
+    /// @param legacyRevision orders this part among nodes of earlier versions; see `legacy.LegacyRights`
+    public record Provided(
+            Rights memberships, Right allowed, Latest<String> reason, Latest<String> sealedToken, long legacyRevision) {
+        public static final Provided NOTHING = new Provided(Rights.NONE, Right.GIVEN, NO_TEXT, NO_TEXT, 0);
 
         public Provided {
-            groups = checked(groups);
+            requireGroupNames(memberships);
             require(
-                    refreshToken.map(String::length).orElse(0) <= REFRESH_TOKEN_MOST,
+                    sealedToken.value().length() <= REFRESH_TOKEN_MOST,
                     "the refresh token is longer than " + REFRESH_TOKEN_MOST + " characters");
         }
 
-        private Provided newer(Provided other) {
-            return isNewer(revision, content(), other.revision, other.content()) ? this : other;
+        /// The provider has confirmed the user, with these groups.
+        public Provided confirmed(Set<String> groups, Optional<String> refreshToken, String by) {
+            return new Provided(
+                    memberships.set(limited(groups), by),
+                    allowed.set(true, by),
+                    reason,
+                    sealedToken.set(refreshToken.orElse(""), by),
+                    legacyRevision);
         }
 
-        private String content() {
-            return refreshToken.orElse("") + " " + sorted(groups) + " " + out.orElse("");
+        public Provided suspended(String why, String by) {
+            return new Provided(memberships, allowed.revoke(by), reason.set(why, by), sealedToken, legacyRevision);
+        }
+
+        /// The groups that the settings map, by their names in Carrel.
+        public Set<String> groups() {
+            return memberships.inForce();
+        }
+
+        /// @return why the user is suspended; empty if the user is not
+        public Optional<String> out() {
+            return allowed.inForce() ? Optional.empty() : Optional.of(reason.value());
+        }
+
+        public Optional<String> refreshToken() {
+            return nonEmpty(sealedToken);
+        }
+
+        private Provided merged(Provided other) {
+            return new Provided(
+                    memberships.merged(other.memberships),
+                    allowed.merged(other.allowed),
+                    reason.merged(other.reason),
+                    sealedToken.merged(other.sealedToken),
+                    Math.max(legacyRevision, other.legacyRevision));
         }
     }
 
-    /// What administrators and users themselves say.
-    /// @param passwordHash only gateways have it
-    public record Administered(long revision, State state, Set<String> groups, Optional<String> passwordHash) {
+    /// What administrators and the users themselves have set.
+    /// @param password       its hash, or `""`; only gateways have it
+    /// @param legacyRevision orders this part among nodes of earlier versions; see `legacy.LegacyRights`
+    public record Administered(
+            boolean removed, Right enabled, Rights memberships, Latest<String> password, long legacyRevision) {
+        public static final Administered NEW = new Administered(false, Right.GIVEN, Rights.NONE, NO_TEXT, 0);
+
         public Administered {
-            groups = checked(groups);
-            require(passwordHash.map(String::length).orElse(0) <= HASH_MOST, "the password hash is too long");
+            if (removed) {
+                enabled = Right.NEVER_GIVEN;
+                memberships = Rights.NONE;
+                password = NO_TEXT;
+            }
+            requireGroupNames(memberships);
+            require(password.value().length() <= MAX_HASH_LENGTH, "the password hash is too long");
         }
 
-        private Administered newer(Administered other) {
-            return isNewer(revision, content(), other.revision, other.content()) ? this : other;
+        public Administered withGroups(Set<String> groups, String by) {
+            return new Administered(removed, enabled, memberships.set(limited(groups), by), password, legacyRevision);
         }
 
-        private String content() {
-            return passwordHash.orElse("") + " " + state + " " + sorted(groups);
+        public Administered withPassword(String hash, String by) {
+            return new Administered(removed, enabled, memberships, password.set(hash, by), legacyRevision);
+        }
+
+        public Administered enable() {
+            return new Administered(removed, enabled.grant(), memberships, password, legacyRevision);
+        }
+
+        public Administered disable(String by) {
+            return new Administered(removed, enabled.revoke(by), memberships, password, legacyRevision);
+        }
+
+        public Administered remove() {
+            return new Administered(true, enabled, memberships, password, legacyRevision);
+        }
+
+        public State state() {
+            if (removed) return State.REMOVED;
+            return enabled.inForce() ? State.ACTIVE : State.DISABLED;
+        }
+
+        public Set<String> groups() {
+            return memberships.inForce();
+        }
+
+        public Optional<String> passwordHash() {
+            return nonEmpty(password);
+        }
+
+        private Administered merged(Administered other) {
+            return new Administered(
+                    removed || other.removed,
+                    enabled.merged(other.enabled),
+                    memberships.merged(other.memberships),
+                    password.merged(other.password),
+                    Math.max(legacyRevision, other.legacyRevision));
         }
     }
 
     public enum State {
         ACTIVE,
         DISABLED,
-        /// kept, so that no node that missed it brings the user back
         REMOVED
     }
 
-    /// The user by the knowledge of two nodes: the same whichever of them reckons.
-    ///
-    /// When the name went to different people, it is whose it was first.
-    public RegisteredUser merged(RegisteredUser other) {
-        if (generation != other.generation) return generation > other.generation ? this : other;
-        if (!subject.equals(other.subject)) return isBefore(other) ? this : other;
+    /// An enabled user without groups or a password, who has never signed in.
+    public static RegisteredUser of(AccountId id, int generation, Instant since, Optional<Subject> subject) {
         return new RegisteredUser(
-                user,
+                id, id.firstName(), generation, since, subject, Provided.NOTHING, Administered.NEW, Instant.EPOCH);
+    }
+
+    /// @param other has the same ID
+    public RegisteredUser merged(RegisteredUser other) {
+        RegisteredUser first = isOlderThan(other) ? this : other;
+        // Nodes of earlier versions may have given one name, and so one derived ID, to two people. The first keeps it.
+        if (!subject.equals(other.subject)) return first.named(id.firstName());
+        return new RegisteredUser(
+                id,
+                id.firstName(),
                 generation,
-                since.isBefore(other.since) ? since : other.since,
+                first.since,
                 subject,
-                provided.newer(other.provided),
-                administered.newer(other.administered),
+                provided.merged(other.provided),
+                administered.merged(other.administered),
                 seen.isAfter(other.seen) ? seen : other.seen);
     }
 
-    private boolean isBefore(RegisteredUser other) {
+    private boolean isOlderThan(RegisteredUser other) {
         int order = since.compareTo(other.since);
         return order != 0 ? order < 0 : subject.toString().compareTo(other.subject.toString()) < 0;
     }
 
     public boolean isRemoved() {
-        return administered.state == State.REMOVED;
+        return administered.removed;
     }
 
-    /// whether anybody is let in as this user
+    /// Whether the user may sign in.
     public boolean isActive() {
-        return administered.state == State.ACTIVE && provided.out.isEmpty();
+        return administered.state() == State.ACTIVE && provided.out().isEmpty();
     }
 
-    /// Those given here first, then those of the provider, at most `GROUPS_MOST`.
+    /// At most `GROUPS_MOST` groups: first those given in Carrel, then those of the provider.
     public Set<String> groups() {
-        return Stream.concat(new TreeSet<>(administered.groups).stream(), new TreeSet<>(provided.groups).stream())
+        return Stream.concat(new TreeSet<>(administered.groups()).stream(), new TreeSet<>(provided.groups()).stream())
                 .distinct()
                 .limit(GROUPS_MOST)
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /// The last change of what this user may do.
-    public long revision() {
-        return Math.max(provided.revision, administered.revision);
+    /// For nodes at which nobody signs in.
+    public RegisteredUser withoutSecrets() {
+        return with(new Provided(
+                        provided.memberships, provided.allowed, provided.reason, NO_TEXT, provided.legacyRevision))
+                .with(new Administered(
+                        administered.removed,
+                        administered.enabled,
+                        administered.memberships,
+                        NO_TEXT,
+                        administered.legacyRevision));
     }
 
-    /// For nodes that let nobody in.
-    public RegisteredUser withoutSecrets() {
-        return with(new Provided(provided.revision, provided.groups, provided.out, Optional.empty()))
-                .with(new Administered(
-                        administered.revision, administered.state, administered.groups, Optional.empty()));
+    public RegisteredUser named(UserId name) {
+        return new RegisteredUser(id, name, generation, since, subject, provided, administered, seen);
     }
 
     public RegisteredUser with(Provided other) {
-        return new RegisteredUser(user, generation, since, subject, other, administered, seen);
+        return new RegisteredUser(id, user, generation, since, subject, other, administered, seen);
     }
 
     public RegisteredUser with(Administered other) {
-        return new RegisteredUser(user, generation, since, subject, provided, other, seen);
+        return new RegisteredUser(id, user, generation, since, subject, provided, other, seen);
     }
 
     public RegisteredUser seen(Instant at) {
-        return new RegisteredUser(user, generation, since, subject, provided, administered, at);
+        return new RegisteredUser(id, user, generation, since, subject, provided, administered, at);
     }
 
-    private static Set<String> checked(Set<String> groups) {
+    /// Applies to a change only, because merging two changes can exceed the limit.
+    private static Set<String> limited(Set<String> groups) {
         require(groups.size() <= GROUPS_MOST, "a user can be in at most " + GROUPS_MOST + " groups");
-        groups.forEach(group -> Require.matching(GROUP, group, "a group name"));
-        return Set.copyOf(groups);
+        return groups;
     }
 
-    /// Two changes of one moment must come out alike everywhere, and who knows a secret knows more.
-    private static boolean isNewer(long revision, String content, long other, String otherContent) {
-        return revision != other ? revision > other : content.compareTo(otherContent) >= 0;
+    private static void requireGroupNames(Rights memberships) {
+        memberships.members().keySet().forEach(group -> Require.matching(GROUP, group, "a group name"));
     }
 
-    private static String sorted(Set<String> groups) {
-        return String.join(",", new TreeSet<>(groups));
+    private static Optional<String> nonEmpty(Latest<String> text) {
+        return Optional.of(text.value()).filter(it -> !it.isEmpty());
     }
 }

@@ -23,6 +23,10 @@ public final class Successor implements AutoCloseable {
         this.farewell = farewell;
     }
 
+    public String version() {
+        return ask.version();
+    }
+
     public long pid() {
         return ask.pid();
     }

@@ -2,8 +2,6 @@ package org.carrel.auth.register;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -14,20 +12,16 @@ import org.carrel.domain.user.GroupMapping;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.Subject;
 import org.carrel.domain.user.UserId;
+import org.carrel.support.Stores;
 import org.carrel.support.TestClock;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// What a provider says later of people who signed in by it.
 class SubjectChecksTest {
     private static final ProviderId UNI = new ProviderId("uni");
     private static final UserId ADA = new UserId("ada");
     private static final Subject SUBJECT = new Subject(UNI, "1");
-
-    @TempDir
-    Path directory;
 
     private final TestClock clock = new TestClock();
     private UserRegister register;
@@ -43,7 +37,7 @@ class SubjectChecksTest {
 
     @BeforeEach
     void open() throws Exception {
-        register = UserRegister.open(directory, clock);
+        register = new UserRegister(Stores.inMemory(clock), clock);
         enrolments = new ProviderEnrolments(
                 register,
                 _ -> Optional.empty(),
@@ -61,11 +55,6 @@ class SubjectChecksTest {
                 enrolments,
                 clock);
         enrolments.enrol(claims("stats"));
-    }
-
-    @AfterEach
-    void close() throws IOException {
-        register.close();
     }
 
     private static Claims claims(String group) {
@@ -110,8 +99,7 @@ class SubjectChecksTest {
     void nobody_is_asked_about_twice_at_once_and_the_next_refresh_token_is_never_lost() throws Exception {
         meanwhile = Optional.of(() -> {
             assertThat(checks.ask(ADA)).isEmpty();
-            new UserDesk(register, _ -> Optional.empty(), NamesElsewhere.NONE, Set.of(), clock)
-                    .groups(ADA, Set.of("chess"));
+            new UserDesk(register, _ -> Optional.empty(), NamesElsewhere.NONE, Set.of()).groups(ADA, Set.of("chess"));
         });
         answer = new Status.Active(claims("maths"), Optional.of("next"));
         assertThat(checks.ask(ADA)).contains(answer);

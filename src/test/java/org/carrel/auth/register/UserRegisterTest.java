@@ -16,13 +16,14 @@ import org.carrel.auth.UserDirectory;
 import org.carrel.auth.file.PasswordHash;
 import org.carrel.auth.register.NamesElsewhere.Standing;
 import org.carrel.auth.register.UserDesk.Outcome;
-import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.GroupMapping;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.Subject;
 import org.carrel.domain.user.UserId;
+import org.carrel.store.ReplicatedStore;
+import org.carrel.support.Stores;
 import org.carrel.support.TestClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,28 +37,29 @@ class UserRegisterTest {
     private static final UserId ADA = new UserId("ada");
     private static final UserId ROOT_OF_FILE = new UserId("admin");
     private static final GroupMapping GROUPS = new GroupMapping(Map.of("stats", Set.of("Statistics Staff")));
-    private static final NodeId OTHER = new NodeId("0000000000000001");
 
     @TempDir
     Path directory;
 
     private final TestClock clock = new TestClock();
+    private ReplicatedStore store;
     private UserRegister register;
     /// of any name, in the users files of other machines
     private Standing elsewhere = new Standing.Free();
 
     @BeforeEach
     void open() throws IOException {
-        register = UserRegister.open(directory, clock);
+        store = ReplicatedStore.open(directory, clock);
+        register = new UserRegister(store, clock);
     }
 
     @AfterEach
     void close() throws IOException {
-        register.close();
+        store.close();
     }
 
     private void again() throws IOException {
-        register.close();
+        store.close();
         open();
     }
 
@@ -68,7 +70,7 @@ class UserRegisterTest {
     }
 
     private UserDesk desk() {
-        return new UserDesk(register, _ -> Optional.empty(), _ -> elsewhere, Set.of(PROXY), clock);
+        return new UserDesk(register, _ -> Optional.empty(), _ -> elsewhere, Set.of(PROXY));
     }
 
     private static Claims claims(String id, String name, String... groups) {
@@ -186,31 +188,29 @@ class UserRegisterTest {
     @Test
     void what_one_node_knows_another_learns_and_hears_later_what_is_new() throws Exception {
         enrol(claims("1", "ada", "statistics staff"));
-        try (UserRegister other = UserRegister.open(Files.createDirectory(directory.resolve("other")), clock)) {
-            var told = register.after(OTHER, "", 0, Duration.ZERO);
-            other.learn(told.items());
-            assertThat(other.find(ADA)).isEqualTo(register.find(ADA)).isPresent();
-            register.after(OTHER, told.run(), told.position(), Duration.ZERO); // it is that far
-            desk().disable(ADA);
-            other.learn(register.after(OTHER, told.run(), told.position(), Duration.ZERO)
-                    .items());
-            assertThat(other.find(ADA)).isEmpty();
-        }
+        ReplicatedStore elsewhere = Stores.inMemory(clock);
+        UserRegister other = new UserRegister(elsewhere, clock);
+        Stores.exchange(store, elsewhere);
+        assertThat(other.find(ADA)).isEqualTo(register.find(ADA)).isPresent();
+
+        desk().disable(ADA);
+        Stores.exchange(store, elsewhere);
+        assertThat(other.find(ADA)).isEmpty();
     }
 
     @Test
     void a_damaged_line_is_named_and_a_torn_last_one_swallows_nothing() throws Exception {
         enrol(claims("1", "ada"));
         enrol(claims("2", "ben"));
-        register.close();
-        Path file = directory.resolve("register");
+        store.close();
+        Path file = directory.resolve("users.jsonl");
         Files.writeString(
                 file,
                 "{\"user\":\n" + Files.readString(file) + "{\"user\":\"cle",
                 StandardOpenOption.TRUNCATE_EXISTING);
         open();
         assertThat(register.list()).hasSize(2);
-        assertThat(register.present())
+        assertThat(store.present())
                 .singleElement()
                 .satisfies(it -> assertThat(it.what()).contains(":1 "));
         enrol(claims("3", "cleo"));
@@ -224,7 +224,7 @@ class UserRegisterTest {
             clock.advance(Duration.ofHours(1));
             enrol(claims("1", "ada"));
         }
-        assertThat(Files.readAllLines(directory.resolve("register"))).hasSizeLessThan(1_100);
+        assertThat(Files.readAllLines(directory.resolve("users.jsonl"))).hasSizeLessThan(1_100);
         again();
         assertThat(register.list())
                 .singleElement()

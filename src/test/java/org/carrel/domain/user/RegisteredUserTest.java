@@ -4,34 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.carrel.domain.user.RegisteredUser.Administered;
-import org.carrel.domain.user.RegisteredUser.Provided;
-import org.carrel.domain.user.RegisteredUser.State;
+import org.carrel.support.MergeLaws;
 import org.junit.jupiter.api.Test;
 
-/// What comes of a user whom two nodes changed without hearing each other.
+/// Merging a user whom two nodes changed while they could not reach each other.
 class RegisteredUserTest {
     private static final Instant FIRST = Instant.parse("2026-12-01T08:00:00Z");
-    private static final RegisteredUser ADA = new RegisteredUser(
-            new UserId("ada"),
-            0,
-            FIRST,
-            subject("1"),
-            provided(1, "stats"),
-            new Administered(1, State.ACTIVE, Set.of(), Optional.empty()),
-            FIRST);
+    private static final UserId NAME = new UserId("ada");
+    private static final RegisteredUser ADA = inGroups(account(0, FIRST, "1"), "first", "stats");
 
-    private static Optional<Subject> subject(String id) {
-        return Optional.of(new Subject(new ProviderId("uni"), id));
+    private static RegisteredUser account(int generation, Instant since, String subject) {
+        return RegisteredUser.of(
+                AccountId.derived(NAME, generation),
+                generation,
+                since,
+                Optional.of(new Subject(new ProviderId("uni"), subject)));
     }
 
-    private static Provided provided(long revision, String... groups) {
-        return new Provided(revision, Set.of(groups), Optional.empty(), Optional.empty());
-    }
-
-    private static Administered administered(long revision, State state) {
-        return new Administered(revision, state, Set.of(), Optional.empty());
+    private static RegisteredUser inGroups(RegisteredUser user, String writer, String... groups) {
+        return user.with(user.provided().confirmed(Set.of(groups), Optional.of("token of " + writer), writer));
     }
 
     private static RegisteredUser merged(RegisteredUser one, RegisteredUser other) {
@@ -42,55 +39,77 @@ class RegisteredUserTest {
     @Test
     void a_new_group_from_the_directory_does_not_undo_a_disabling() {
         RegisteredUser merged =
-                merged(ADA.with(administered(2, State.DISABLED)), ADA.with(provided(9, "stats", "physics")));
+                merged(ADA.with(ADA.administered().disable("a")), inGroups(ADA, "b", "stats", "physics"));
         assertThat(merged.isActive()).isFalse();
         assertThat(merged.groups()).containsExactlyInAnyOrder("stats", "physics");
     }
 
     @Test
-    void of_two_changes_of_the_same_the_later_counts() {
-        assertThat(merged(ADA.with(provided(2, "one")), ADA.with(provided(3, "two")))
-                        .groups())
-                .containsExactly("two");
+    void a_new_refresh_token_undoes_neither_a_suspension_nor_a_lost_group() {
+        RegisteredUser refreshed = inGroups(ADA, "z", "stats");
+        assertThat(merged(inGroups(ADA, "a"), refreshed).groups()).isEmpty();
+        assertThat(merged(ADA.with(ADA.provided().suspended("locked", "a")), refreshed)
+                        .provided()
+                        .out())
+                .contains("locked");
     }
 
     @Test
-    void changes_of_one_moment_come_out_alike() {
-        merged(ADA.with(provided(2, "one", "three")), ADA.with(provided(2, "two")));
+    void a_change_replaces_the_one_that_it_has_seen() {
+        RegisteredUser earlier = inGroups(ADA, "z", "one");
+        assertThat(merged(earlier, inGroups(earlier, "a", "two")).groups()).containsExactly("two");
     }
 
     @Test
-    void a_name_that_went_to_two_people_stays_with_whose_it_was_first() {
-        RegisteredUser other = new RegisteredUser(
-                ADA.user(),
-                0,
-                FIRST.plusSeconds(1),
-                subject("2"),
-                provided(50),
-                administered(50, State.ACTIVE),
-                FIRST.plusSeconds(1));
-        assertThat(merged(ADA, other)).isEqualTo(ADA);
+    void a_name_that_earlier_versions_gave_to_two_people_stays_with_the_first() {
+        assertThat(merged(ADA, account(0, FIRST.plusSeconds(1), "2"))).isEqualTo(ADA);
     }
 
     @Test
-    void a_name_that_was_free_and_given_anew_is_the_new_one_s_also_where_the_removal_was_missed() {
-        RegisteredUser anew = new RegisteredUser(
-                ADA.user(), 1, FIRST.plusSeconds(9), subject("2"), provided(5), administered(5, State.ACTIVE), FIRST);
-        assertThat(merged(ADA, anew)).isEqualTo(anew);
+    void a_name_that_was_given_again_belongs_to_the_newcomer_even_where_the_removal_was_missed() {
+        RegisteredUser newcomer = account(1, FIRST.plusSeconds(9), "2");
+        assertThat(NameHistory.unused(NAME).with(newcomer).with(ADA).holder()).contains(newcomer);
     }
 
     @Test
-    void who_knows_a_secret_tells_it_to_who_was_not_told() {
-        RegisteredUser whole = ADA.with(new Administered(7, State.ACTIVE, Set.of(), Optional.of("$hash")));
+    void a_record_without_secrets_does_not_erase_them() {
+        RegisteredUser whole = ADA.with(Administered.NEW.withPassword("$hash", "a"));
+        assertThat(whole.withoutSecrets().toString()).doesNotContain("$hash", "token of");
         assertThat(merged(whole, whole.withoutSecrets())).isEqualTo(whole);
     }
 
     @Test
-    void who_is_in_more_groups_than_count_keeps_those_given_here() {
-        String[] many = new String[64];
-        for (int i = 0; i < many.length; i++) many[i] = "group" + i;
-        RegisteredUser ada = ADA.with(provided(2, many))
-                .with(new Administered(2, State.ACTIVE, Set.of("zoology"), Optional.empty()));
+    void a_removed_user_keeps_no_secret() {
+        RegisteredUser whole = ADA.with(Administered.NEW.withPassword("$hash", "a"));
+        assertThat(merged(whole, ADA.with(ADA.administered().remove())).toString())
+                .doesNotContain("$hash", "token of");
+    }
+
+    @Test
+    void a_user_with_too_many_groups_keeps_those_given_in_carrel() {
+        String[] many = IntStream.range(0, 64).mapToObj(i -> "group" + i).toArray(String[]::new);
+        RegisteredUser ada = inGroups(ADA, "a", many).with(Administered.NEW.withGroups(Set.of("zoology"), "a"));
         assertThat(ada.groups()).hasSize(64).contains("zoology");
+    }
+
+    @Test
+    void changes_converge_in_any_order() {
+        MergeLaws.check(ADA, RegisteredUser::merged, (user, by, random) -> switch (random.nextInt(6)) {
+            case 0 -> user.with(user.administered().withGroups(someGroups(random), by));
+            case 1 -> user.with(user.administered().withPassword("hash" + random.nextInt(3), by));
+            case 2 ->
+                user.with(
+                        random.nextBoolean()
+                                ? user.administered().enable()
+                                : user.administered().disable(by));
+            case 3 ->
+                user.with(user.provided().confirmed(someGroups(random), Optional.of("t" + random.nextInt(3)), by));
+            case 4 -> user.with(user.provided().suspended("reason " + random.nextInt(3), by));
+            default -> random.nextInt(10) == 0 ? user.with(user.administered().remove()) : user;
+        });
+    }
+
+    private static Set<String> someGroups(Random random) {
+        return Stream.of("admin", "stats").filter(_ -> random.nextBoolean()).collect(Collectors.toSet());
     }
 }

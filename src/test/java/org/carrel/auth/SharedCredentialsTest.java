@@ -1,44 +1,48 @@
 package org.carrel.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
+import org.carrel.port.Accounts;
 import org.carrel.port.Audit;
 import org.carrel.port.Identities.Identity;
-import org.carrel.port.News;
-import org.carrel.port.SharedProofs;
-import org.carrel.port.SharedProofs.Fact;
 import org.carrel.port.SignedTokens.Claim;
+import org.carrel.store.Batch;
+import org.carrel.store.Change;
+import org.carrel.store.Cursor;
+import org.carrel.store.ReplicatedStore;
 import org.carrel.support.SigningClient;
 import org.carrel.support.TestClock;
 import org.carrel.support.TestRequest;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What two nodes of one cluster tell each other of sign-ins and tokens.
-class ProofsTest {
+class SharedCredentialsTest {
     private static final UserId ADA = new UserId("ada");
     private static final Account ACCOUNT = new Account(ADA, Set.of(), "1");
+    private static final NodeId PEER = new NodeId("00000000000000aa");
     private static final byte[] SHARED = new byte[32];
 
     @TempDir
     Path directory;
 
     private final TestClock clock = new TestClock();
+    private final Map<Auth, ReplicatedStore> stores = new HashMap<>();
     private Auth one;
     private Auth two;
 
@@ -49,8 +53,11 @@ class ProofsTest {
     }
 
     private Auth openAt(String name) throws IOException {
-        return Auth.open(
+        ReplicatedStore store = ReplicatedStore.open(directory.resolve(name + "-store"), clock);
+        Auth auth = Auth.open(
                 directory.resolve(name),
+                store,
+                Accounts.BY_NAME,
                 Optional.of(SHARED),
                 user -> user.equals(ADA) ? Optional.of(ACCOUNT) : Optional.empty(),
                 List.of(),
@@ -58,12 +65,8 @@ class ProofsTest {
                 ProxyClaims.NONE,
                 clock,
                 Audit.NONE);
-    }
-
-    @AfterEach
-    void close() throws IOException {
-        one.close();
-        two.close();
+        stores.put(auth, store);
+        return auth;
     }
 
     @Test
@@ -76,7 +79,6 @@ class ProofsTest {
         tell(one, two);
         assertThat(holdsAt(two, request)).isFalse();
         assertThat(two.identities().version()).isGreaterThan(before);
-        two.close();
         two = openAt("two");
         assertThat(holdsAt(two, request)).isFalse();
     }
@@ -89,10 +91,10 @@ class ProofsTest {
                 .with(
                         "Cookie",
                         pair(new PortalCookie(two.signer(), clock)
-                                .begin(ACCOUNT, ProviderSession.newLogin(Optional.of(mark)), "http")
+                                .begin(ACCOUNT, SignInId.create(0, Optional.of(mark)), "http")
                                 .value()));
         assertThat(holdsAt(two, request)).isTrue();
-        one.proofs().learn(List.of(signedOut(mark)));
+        one.revocations().revoke(mark);
         tell(one, two);
         assertThat(holdsAt(two, request)).isFalse();
         assertThat(holdsAt(two, signedIn())).isTrue();
@@ -105,7 +107,6 @@ class ProofsTest {
         clock.advance(Duration.ofSeconds(1));
         one.signOutEverywhere(ADA, here);
         tell(one, two);
-        two.close();
         two = openAt("two");
         for (Auth at : List.of(one, two)) {
             assertThat(holdsAt(at, forgotten)).isFalse();
@@ -122,10 +123,9 @@ class ProofsTest {
         TestRequest request = signedIn();
         one.signOut(request);
         tell(one, two);
-        try (Auth three = openAt("three")) {
-            tell(two, three);
-            assertThat(holdsAt(three, request)).isFalse();
-        }
+        Auth three = openAt("three");
+        tell(two, three);
+        assertThat(holdsAt(three, request)).isFalse();
     }
 
     @Test
@@ -137,7 +137,6 @@ class ProofsTest {
                 .with("Cookie", pair(two.renewed(request).orElseThrow().value()));
         clock.advance(Duration.ofHours(8));
         assertThat(holdsAt(two, renewed)).isTrue();
-        one.close();
         one = openAt("one"); // forgets what is over
         tell(one, two);
         assertThat(holdsAt(two, renewed)).isFalse();
@@ -146,45 +145,33 @@ class ProofsTest {
     @Test
     void sign_outs_are_forgotten_when_no_cookie_of_theirs_can_hold() throws Exception {
         one.signOut(signedIn());
-        clock.advance(PortalCookie.LONGEST.plusSeconds(1));
-        assertThat(told(one).items()).isEmpty();
+        clock.advance(Revocations.KEPT.plusSeconds(1));
+        assertThat(told(one).changes()).isEmpty();
     }
 
     @Test
     void whoever_asks_again_hears_only_what_is_new_and_all_of_it_from_another_program() throws Exception {
         one.signOut(signedIn());
-        News<Fact> first = told(one);
-        assertThat(first.items()).hasSize(1);
+        Batch<Change> first = told(one);
+        assertThat(first.changes()).hasSize(1);
         one.signOut(signedIn());
-        News<Fact> second = one.proofs().after(first.run(), first.position(), Duration.ZERO);
-        assertThat(second.items()).hasSize(1).isNotEqualTo(first.items());
-        assertThat(one.proofs()
-                        .after(second.run(), second.position(), Duration.ZERO)
-                        .items())
+        Batch<Change> second = stores.get(one).changesFor(PEER, true, first.next(), Duration.ZERO);
+        assertThat(second.changes()).hasSize(1).isNotEqualTo(first.changes());
+        assertThat(stores.get(one)
+                        .changesFor(PEER, true, second.next(), Duration.ZERO)
+                        .changes())
                 .isEmpty();
-        one.close();
         one = openAt("one");
-        assertThat(one.proofs()
-                        .after(second.run(), second.position(), Duration.ZERO)
-                        .items())
+        assertThat(stores.get(one)
+                        .changesFor(PEER, true, second.next(), Duration.ZERO)
+                        .changes())
                 .as("positions of another run mean nothing")
                 .hasSize(2);
     }
 
     @Test
-    void much_is_told_in_portions_and_nothing_is_left_out() throws Exception {
-        for (int i = 0; i < SharedProofs.MOST + 10; i++) one.proofs().learn(List.of(signedOut("login" + i)));
-        News<Fact> first = told(one);
-        assertThat(first.items()).hasSize(SharedProofs.MOST);
-        assertThat(one.proofs()
-                        .after(first.run(), first.position(), Duration.ZERO)
-                        .items())
-                .hasSize(10);
-    }
-
-    @Test
     void news_are_told_at_once_to_who_waits() throws Exception {
-        News<Fact> known = told(one);
+        Batch<Change> known = told(one);
         Thread signsOut = Thread.ofVirtual().start(() -> {
             try {
                 one.signOut(signedIn());
@@ -192,9 +179,9 @@ class ProofsTest {
                 throw new IllegalStateException(e);
             }
         });
-        assertThat(one.proofs()
-                        .after(known.run(), known.position(), Duration.ofMinutes(5))
-                        .items())
+        assertThat(stores.get(one)
+                        .changesFor(PEER, true, known.next(), Duration.ofMinutes(5))
+                        .changes())
                 .hasSize(1);
         signsOut.join();
     }
@@ -214,14 +201,13 @@ class ProofsTest {
     @Test
     void a_revoked_token_is_not_brought_back_by_a_node_that_missed_it() throws Exception {
         TestRequest bearer = bearer(one);
-        News<Fact> stale = told(one);
+        Batch<Change> stale = told(one);
         tell(one, two);
         one.tokens().revoke(ADA, one.tokens().list(ADA).getFirst().id());
-        one.proofs().learn(stale.items());
+        stores.get(one).receive(stale.changes(), true);
         assertThat(holdsAt(one, bearer)).isFalse();
-        one.close();
         one = openAt("one");
-        one.proofs().learn(stale.items());
+        stores.get(one).receive(stale.changes(), true);
         assertThat(holdsAt(one, bearer)).isFalse();
         // and the other way round
         tell(one, two);
@@ -229,41 +215,14 @@ class ProofsTest {
     }
 
     @Test
-    void what_makes_no_sense_changes_nothing() throws Exception {
-        TestRequest request = signedIn();
-        Instant now = clock.instant();
-        one.proofs().learn(List.of(new Fact.AllBefore(now.plus(Duration.ofDays(1)))));
-        assertThat(holdsAt(one, request))
-                .as("a time to come would keep everybody out")
-                .isTrue();
-        for (Fact senseless : List.of(
-                signedOut("x\n1 *"),
-                signedOut(""),
-                token("short", now.plusSeconds(100)),
-                new Fact.Token(
-                        "a".repeat(43),
-                        ADA,
-                        Set.of("use"),
-                        now,
-                        now.plus(Duration.ofDays(400)),
-                        false,
-                        Optional.empty())))
-            assertThatThrownBy(() -> one.proofs().learn(List.of(senseless)))
-                    .isInstanceOf(IllegalArgumentException.class);
-        one.proofs().learn(List.of(token("a".repeat(43), now.minusSeconds(1))));
-        assertThat(told(one).items()).isEmpty();
-        assertThat(holdsAt(one, request)).isTrue();
-    }
-
-    @Test
     void a_limit_that_was_overrun_holds_at_the_others_too() throws Exception {
         TestRequest request = signedIn();
         clock.advance(Duration.ofSeconds(10));
-        one.proofs().learn(List.of(new Fact.AllBefore(clock.instant())));
+        one.revocations().refuseBefore(clock.instant());
         tell(one, two);
         assertThat(holdsAt(two, request)).isFalse();
         tell(two, one);
-        assertThat(told(one).items()).isEqualTo(told(two).items()).hasSize(1);
+        assertThat(told(one).changes()).isEqualTo(told(two).changes()).hasSize(1);
     }
 
     @Test
@@ -273,7 +232,6 @@ class ProofsTest {
         assertThat(two.identities().claimOf(client.token())).isEqualTo(new Claim.Unknown());
         one.tokens().takeSigned(ADA, digest, client.key());
         tell(one, two);
-        two.close();
         two = openAt("two");
         assertThat(two.identities().claimOf(client.token()))
                 .isEqualTo(new Claim.Confirmed(ACCOUNT.principal(Set.of(Scope.PUBLISH)), client.key()));
@@ -292,21 +250,6 @@ class ProofsTest {
     }
 
     @Test
-    void what_an_older_node_has_left_out_of_a_token_is_learned_from_a_newer_one() throws Exception {
-        SigningClient client = SigningClient.ONE;
-        one.tokens().takeSigned(ADA, Secrets.digest(client.token()), client.key());
-        Fact.Token whole = (Fact.Token) told(one).items().getFirst();
-        Fact bare = new Fact.Token(
-                whole.digest(), ADA, Set.of(), whole.created(), whole.expires(), false, Optional.empty());
-        two.proofs().learn(List.of(bare));
-        assertThat(two.identities().claimOf(client.token())).isEqualTo(new Claim.Unknown());
-        tell(one, two);
-        two.proofs().learn(List.of(bare));
-        assertThat(two.identities().claimOf(client.token())).isInstanceOf(Claim.Confirmed.class);
-        assertThat(told(two).items()).containsExactly(whole);
-    }
-
-    @Test
     void a_key_for_publishing_holds_at_the_portal_alone_and_no_older_node_finds_it() throws Exception {
         String key = one.tokens()
                 .make(ADA, Set.of(Scope.PUBLISH), Duration.ofDays(1))
@@ -317,7 +260,7 @@ class ProofsTest {
         assertThat(known.standing().holds()).isTrue();
         assertThat(one.identities().identify(request, new Origin.OfService(new AppId("site"))))
                 .isInstanceOf(Identity.Refused.class);
-        assertThat(((Fact.Token) told(one).items().getFirst()).digest()).isNotEqualTo(Secrets.digest(key));
+        assertThat(told(one).changes().getFirst().key()).isNotEqualTo(Secrets.digest(key));
     }
 
     private TestRequest signedIn() {
@@ -335,23 +278,15 @@ class ProofsTest {
         return TestRequest.get("/").with("Authorization", "Bearer " + token);
     }
 
-    private static Fact signedOut(String login) {
-        return new Fact.SignedOut(login, Duration.ZERO);
-    }
-
-    private static Fact token(String digest, Instant expires) {
-        return new Fact.Token(digest, ADA, Set.of("use"), expires.minusSeconds(100), expires, false, Optional.empty());
-    }
-
     private static boolean holdsAt(Auth at, TestRequest request) {
         return at.identities().identify(request, Origin.PORTAL) instanceof Identity.Known;
     }
 
-    private static News<Fact> told(Auth by) throws InterruptedException {
-        return by.proofs().after("", 0, Duration.ZERO);
+    private Batch<Change> told(Auth by) throws InterruptedException {
+        return stores.get(by).changesFor(PEER, true, Cursor.START, Duration.ZERO);
     }
 
-    private static void tell(Auth from, Auth to) throws Exception {
-        to.proofs().learn(told(from).items());
+    private void tell(Auth from, Auth to) throws Exception {
+        stores.get(to).receive(told(from).changes(), true);
     }
 }

@@ -1,0 +1,67 @@
+package org.carrel.auth;
+
+import java.io.IOException;
+import java.time.InstantSource;
+import org.carrel.store.RecordType;
+import org.carrel.store.ReplicatedMap;
+import org.carrel.store.ReplicatedStore;
+
+/// Which invitation links for a group were revoked. The links themselves are signed and not stored.
+///
+/// Each link has a serial number, and a revocation covers all serial numbers up to the highest known one. The numbers
+/// are close to the time in milliseconds, because earlier versions put that time into their links. A new link's number
+/// is above every known revocation, so the order does not depend on the nodes' clocks.
+public final class GroupInvitations {
+    private static final int MAX_GROUPS = 100_000;
+    private static final int KEY_LENGTH = 17;
+    private static final RecordType<Serials> TYPE = RecordType.of(
+                    "group-invitations", Serials.class, Serials::merged, MAX_GROUPS)
+            .failingOnDamage();
+
+    private final ReplicatedMap<Serials> records;
+    private final InstantSource clock;
+
+    /// @param issued  the highest serial number of a link
+    /// @param revoked links up to this serial number are revoked
+    public record Serials(long issued, long revoked) {
+        static final Serials NONE = new Serials(0, 0);
+
+        Serials merged(Serials other) {
+            return new Serials(Math.max(issued, other.issued), Math.max(revoked, other.revoked));
+        }
+    }
+
+    GroupInvitations(ReplicatedStore store, InstantSource clock) throws IOException {
+        this.records = store.map(TYPE);
+        this.clock = clock;
+    }
+
+    /// @return the serial number for a new link
+    public long issue(String group) throws IOException {
+        Serials now = records.update(
+                keyOf(group),
+                known -> new Serials(Math.max(clock.millis(), known.orElse(Serials.NONE).revoked + 1), 0));
+        records.awaitReplication();
+        return now.issued;
+    }
+
+    /// Revokes all links that were issued until now.
+    public void revoke(String group) throws IOException {
+        records.enforce(
+                keyOf(group), known -> new Serials(0, Math.max(clock.millis(), known.orElse(Serials.NONE).issued)));
+        records.awaitReplication();
+    }
+
+    public boolean isRevoked(String group, long serial) {
+        return serial <= records.get(keyOf(group)).orElse(Serials.NONE).revoked;
+    }
+
+    /// The stored records, by the same digest of the group's name that earlier versions use.
+    public ReplicatedMap<Serials> records() {
+        return records;
+    }
+
+    private static String keyOf(String group) {
+        return Secrets.digest(group).substring(0, KEY_LENGTH);
+    }
+}

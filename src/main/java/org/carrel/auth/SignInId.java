@@ -1,0 +1,35 @@
+package org.carrel.auth;
+
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/// The ID of one sign-in (`SignedIn.login`). Its first 43 characters are `after`, six base-36 digits with the number
+/// of the user's last sign-out from all browsers, and 192 random bits. The mark of a `ProviderSession` may follow.
+/// Earlier versions made all 43 characters random, and accept no other length.
+final class SignInId {
+    private static final String PREFIX = "after";
+    private static final int DIGITS = 6;
+    private static final int RADIX = 36;
+    private static final int NUMBER_END = PREFIX.length() + DIGITS;
+
+    private SignInId() {}
+
+    static String create(long signOutNumber, Optional<String> providerMark) {
+        String digits = Long.toString(signOutNumber, RADIX);
+        return PREFIX
+                + "0".repeat(DIGITS - digits.length())
+                + digits
+                + Secrets.random().substring(NUMBER_END)
+                + providerMark.orElse("");
+    }
+
+    /// @return empty for a sign-in that an earlier version made
+    static OptionalLong signOutNumber(String id) {
+        if (!id.startsWith(PREFIX)) return OptionalLong.empty();
+        try {
+            return OptionalLong.of(Long.parseUnsignedLong(id, PREFIX.length(), NUMBER_END, RADIX));
+        } catch (NumberFormatException | IndexOutOfBoundsException _) {
+            return OptionalLong.empty();
+        }
+    }
+}

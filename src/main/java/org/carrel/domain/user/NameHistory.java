@@ -1,0 +1,132 @@
+package org.carrel.domain.user;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// All accounts that were created under one user name, and which of them has the name now.
+///
+/// Normally each account was removed before the next was created. During a partition, both sides can create one. Then
+/// the account that was created first keeps the name, even after its removal, and the others get a suffix.
+/// @param accounts       in the user registry, including removed ones; the one with the best claim to the name is first
+/// @param fileGeneration the last generation in which the name was seen in a users file, or -1
+public record NameHistory(UserId name, List<RegisteredUser> accounts, int fileGeneration) {
+    private static final int SUFFIX_LENGTH = 6;
+    private static final int MAX_NAME_LENGTH = 64;
+    private static final Comparator<RegisteredUser> BEST_CLAIM_FIRST = Comparator.comparing(RegisteredUser::generation)
+            .reversed()
+            .thenComparing(RegisteredUser::since)
+            .thenComparing(RegisteredUser::id);
+
+    public NameHistory {
+        accounts = accounts.stream().sorted(BEST_CLAIM_FIRST).toList();
+    }
+
+    public static NameHistory unused(UserId name) {
+        return new NameHistory(name, List.of(), -1);
+    }
+
+    /// Adds the account, or replaces the one with the same ID.
+    public NameHistory with(RegisteredUser account) {
+        Stream<RegisteredUser> others = accounts.stream().filter(it -> !it.id().equals(account.id()));
+        return new NameHistory(name, Stream.concat(others, Stream.of(account)).toList(), fileGeneration);
+    }
+
+    public NameHistory inUsersFile(int generation) {
+        return new NameHistory(name, accounts, Math.max(fileGeneration, generation));
+    }
+
+    /// The registered account that has the name, or that had it last and was removed.
+    public Optional<RegisteredUser> holder() {
+        return accounts.stream().findFirst();
+    }
+
+    /// Whether the name belongs to a user of a users file who is not in the registry.
+    public boolean belongsToUsersFile() {
+        return fileGeneration > lastRegisteredGeneration()
+                && holder().map(RegisteredUser::isRemoved).orElse(true);
+    }
+
+    /// The account that has the name, or had it last. For an unused name, an ID that the first account will own.
+    public AccountId currentId() {
+        if (belongsToUsersFile()) return AccountId.derived(name, fileGeneration);
+        return holder().map(RegisteredUser::id).orElseGet(() -> AccountId.derived(name, 0));
+    }
+
+    /// The account that had the name at that time, to the second.
+    public AccountId idAt(Instant time) {
+        if (belongsToUsersFile()) return currentId();
+        return holder().filter(it -> it.generation() > 0
+                        && time.getEpochSecond() < it.since().getEpochSecond())
+                .map(it -> AccountId.derived(name, it.generation() - 1))
+                .orElseGet(this::currentId);
+    }
+
+    /// The IDs of all accounts, including those of users files, newest first.
+    public Stream<AccountId> allIds() {
+        return IntStream.iterate(nextGeneration() - 1, generation -> generation >= 0, generation -> generation - 1)
+                .boxed()
+                .flatMap(generation -> {
+                    List<AccountId> registered = accounts.stream()
+                            .filter(it -> it.generation() == generation)
+                            .map(RegisteredUser::id)
+                            .toList();
+                    return registered.isEmpty() ? Stream.of(AccountId.derived(name, generation)) : registered.stream();
+                });
+    }
+
+    /// The generation of a newcomer, who inherits nothing.
+    public int nextGeneration() {
+        return Math.max(fileGeneration, lastRegisteredGeneration()) + 1;
+    }
+
+    /// The generation of a user who has this name in a users file.
+    public int generationInUsersFile() {
+        return belongsToUsersFile() ? fileGeneration : nextGeneration();
+    }
+
+    /// The registered account with this ID. A derived ID that has no record of its own stands for the first account
+    /// of its generation: it was used for the name before this node knew who would get it.
+    public Optional<RegisteredUser> find(AccountId id) {
+        return accounts.stream()
+                .filter(it -> it.id().equals(id))
+                .findFirst()
+                .or(() -> id.derivedGeneration()
+                        .flatMap(generation -> accounts.stream()
+                                .filter(it -> it.generation() == generation)
+                                .findFirst()));
+    }
+
+    public boolean isRemoved(AccountId id) {
+        // A user of a users file has no record to mark. That account ends when the name passes to a newcomer.
+        return find(id).map(RegisteredUser::isRemoved)
+                .orElseGet(() -> id.derivedGeneration()
+                        .filter(generation -> generation < nextGeneration() - 1)
+                        .isPresent());
+    }
+
+    /// @return empty if the account was removed or is unknown
+    public Optional<UserId> currentNameOf(AccountId id) {
+        if (isRemoved(id)) return Optional.empty();
+        return find(id).map(this::nameOf).or(() -> id.equals(currentId()) ? Optional.of(name) : Optional.empty());
+    }
+
+    /// The accounts that lost the name to another account, under their new names.
+    public List<RegisteredUser> renamed() {
+        return accounts.stream().skip(1).map(it -> it.named(nameOf(it))).toList();
+    }
+
+    private UserId nameOf(RegisteredUser account) {
+        if (account.id().equals(accounts.getFirst().id())) return name;
+        String suffix = "-" + "%08x".formatted(account.id().value().hashCode()).substring(8 - SUFFIX_LENGTH);
+        return new UserId(name.value().substring(0, Math.min(name.value().length(), MAX_NAME_LENGTH - suffix.length()))
+                + suffix);
+    }
+
+    private int lastRegisteredGeneration() {
+        return holder().map(RegisteredUser::generation).orElse(-1);
+    }
+}

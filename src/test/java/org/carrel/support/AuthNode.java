@@ -1,0 +1,132 @@
+package org.carrel.support;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.carrel.auth.Account;
+import org.carrel.auth.Auth;
+import org.carrel.auth.Enrolments;
+import org.carrel.auth.ProxyClaims;
+import org.carrel.auth.UserDirectory;
+import org.carrel.auth.file.PasswordHash;
+import org.carrel.auth.invitation.UserInvitations;
+import org.carrel.auth.register.NamesElsewhere;
+import org.carrel.auth.register.UserDesk;
+import org.carrel.auth.register.UserRegister;
+import org.carrel.domain.route.Origin;
+import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.Scope;
+import org.carrel.domain.user.UserId;
+import org.carrel.legacy.LegacyCredentials;
+import org.carrel.legacy.LegacyUsers;
+import org.carrel.port.Audit;
+import org.carrel.port.Identities.Identity;
+import org.carrel.store.ReplicatedStore;
+
+/// The users, tokens and sign-ins of one gateway, on a disk in memory. All such nodes accept each other's cookies.
+public final class AuthNode {
+    public final MemoryDisk disk;
+    public final ReplicatedStore store;
+    public final UserRegister register;
+    public final UserDesk users;
+    public final Auth auth;
+    public final UserInvitations invitations;
+    public final LegacyUsers legacyUsers;
+    public final LegacyCredentials legacyCredentials;
+
+    private final Path directory;
+    private final InstantSource clock;
+    private final Map<UserId, Account> usersFile = new HashMap<>();
+
+    /// @param directory for the signing key; nodes can share it
+    public AuthNode(Path directory, InstantSource clock) throws IOException {
+        this(directory, new MemoryDisk(), clock);
+    }
+
+    public AuthNode(Path directory, MemoryDisk disk, InstantSource clock) throws IOException {
+        this.directory = directory;
+        this.disk = disk;
+        this.clock = clock;
+        store = Stores.on(disk, clock);
+        register = new UserRegister(store, clock);
+        UserDirectory file = user -> Optional.ofNullable(usersFile.get(user));
+        users = new UserDesk(register, file, NamesElsewhere.NONE, Set.of());
+        auth = Auth.open(
+                directory,
+                store,
+                register,
+                Optional.of(new byte[32]),
+                file.or(register),
+                List.of(),
+                Enrolments.NONE,
+                ProxyClaims.NONE,
+                clock,
+                Audit.NONE);
+        invitations = new UserInvitations(auth.signer(), users, auth.groupInvitations(), clock);
+        legacyUsers = new LegacyUsers(store, register);
+        legacyCredentials = new LegacyCredentials(store, auth, register, clock);
+    }
+
+    /// The same node after a crash.
+    public AuthNode restarted() throws IOException {
+        AuthNode next = new AuthNode(directory, disk.copy(), clock);
+        usersFile.keySet().forEach(next::addToUsersFile);
+        return next;
+    }
+
+    /// A well-formed hash that is quick to make. It matches no password.
+    public static PasswordHash hash(String salt) {
+        return new PasswordHash(
+                "$argon2id$v=19$m=19456,t=2,p=1$" + (salt + "A".repeat(22)).substring(0, 21) + "A$" + "A".repeat(43));
+    }
+
+    /// The digest by which a client registers its own token.
+    public static String digest(String token) throws NoSuchAlgorithmException {
+        return Base64.getUrlEncoder()
+                .withoutPadding()
+                .encodeToString(MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    public void addToUsersFile(UserId name) {
+        usersFile.put(name, new Account(name, Set.of(), "file"));
+        register.noteUsersOutsideRegistry(List.of(name));
+    }
+
+    public void removeFromUsersFile(UserId name) {
+        usersFile.remove(name);
+    }
+
+    /// @return a request with a new token of this user
+    public TestRequest token(UserId user) throws IOException {
+        String token =
+                auth.tokens().make(user, Set.of(Scope.USE), Duration.ofDays(30)).token();
+        return TestRequest.get("/").with("Authorization", "Bearer " + token);
+    }
+
+    /// @return a request with the cookie of a new sign-in
+    public TestRequest signIn(UserId user) {
+        String cookie = auth.welcome(user, TestRequest.get("/")).orElseThrow().value();
+        return TestRequest.get("/").with("Cookie", cookie.substring(0, cookie.indexOf(';')));
+    }
+
+    /// @return empty if this node refuses the request's credential
+    public Optional<Principal> who(TestRequest request) {
+        return auth.identities().identify(request, Origin.PORTAL) instanceof Identity.Known known
+                ? Optional.of(known.principal())
+                : Optional.empty();
+    }
+
+    public static void heal(AuthNode... nodes) {
+        Stores.exchange(List.of(nodes).stream().map(node -> node.store).toArray(ReplicatedStore[]::new));
+    }
+}
