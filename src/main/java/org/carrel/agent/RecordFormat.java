@@ -138,6 +138,7 @@ final class RecordFormat {
         record.endedAt().ifPresent(at -> tree.put("endedAt", at.toString()));
         record.warmSince().ifPresent(at -> tree.put("warmSince", at.toString()));
         record.directory().ifPresent(directory -> tree.put("directory", directory));
+        record.publishedApp().ifPresent(guid -> tree.put("publishedApp", guid));
         if (record.demand().gpus() > 0) tree.put("gpus", record.demand().gpus());
         if (!record.gpus().isEmpty()) record.gpus().forEach(tree.putArray("gpuNames")::add);
         if (!record.chosen().isEmpty()) record.chosen().options().forEach(tree.putObject("chosen")::put);
@@ -189,7 +190,8 @@ final class RecordFormat {
                 optional(tree, "directory", JsonNode::asText),
                 new Selection(texts(tree.path("chosen"))),
                 gpus(tree.path("gpuNames")),
-                optional(tree, "account", account -> new AccountId(account.asText())));
+                optional(tree, "account", account -> new AccountId(account.asText())),
+                optional(tree, "publishedApp", JsonNode::asText));
     }
 
     private static List<String> gpus(JsonNode array) {

@@ -35,7 +35,7 @@ import org.carrel.kind.KindDriver.Served;
 /// @param endedAt      when it was known to be gone
 /// @param warmSince    when it was begun, where it waited for its user and has one now; `since` is then when that was
 /// @param directory    its app's, as it was when it began
-/// @param chosen       as in `Session`, `gpus` and `account`
+/// @param chosen       as in `Session`, `gpus`, `account` and `publishedApp`
 record SessionRecord(
         SessionId id,
         SessionKey key,
@@ -58,7 +58,8 @@ record SessionRecord(
         Optional<String> directory,
         Selection chosen,
         List<String> gpus,
-        Optional<AccountId> account) {
+        Optional<AccountId> account,
+        Optional<String> publishedApp) {
     SessionRecord {
         gpus = List.copyOf(gpus);
         inject = List.copyOf(inject);
@@ -109,7 +110,8 @@ record SessionRecord(
                 directory,
                 chosen,
                 gpus,
-                by.account());
+                by.account(),
+                publishedApp);
     }
 
     /// Of a seat in this one, from `claimed` on its user's.
@@ -137,7 +139,8 @@ record SessionRecord(
                 directory,
                 chosen,
                 gpus,
-                account);
+                account,
+                publishedApp);
     }
 
     /// When its workload was begun.
@@ -182,10 +185,12 @@ record SessionRecord(
                 directory,
                 chosen,
                 gpus,
-                owner);
+                owner,
+                publishedApp);
     }
 
     Session in(org.carrel.domain.session.SessionState state) {
-        return new Session(id, key, kind, demand, node, since, state, Sharing.NONE, chosen, gpus, account);
+        return new Session(
+                id, key, kind, demand, node, since, state, Sharing.NONE, chosen, gpus, account, publishedApp);
     }
 }

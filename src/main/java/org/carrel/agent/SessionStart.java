@@ -486,7 +486,8 @@ final class SessionStart {
                 app.directory(),
                 session.chosen(),
                 session.gpus(),
-                session.account());
+                session.account(),
+                session.publishedApp());
     }
 
     /// A visitor comes once, whose a warm session will be nobody knows, and a shared one is many's: nothing that one

@@ -167,7 +167,8 @@ public final class SessionHistory implements AutoCloseable {
             Instant ended,
             EndParts end,
             @Nullable Map<String, String> choices,
-            @Nullable String account) {
+            @Nullable String account,
+            @Nullable String publishedApp) {
         static Line of(Session past) {
             Ended ended = (Ended) past.state();
             EndParts end = EndParts.of(ended.end());
@@ -188,7 +189,8 @@ public final class SessionHistory implements AutoCloseable {
                             end.status(),
                             last.stream().map(Line::cut).toList()),
                     past.chosen().options(),
-                    past.account().map(AccountId::value).orElse(null));
+                    past.account().map(AccountId::value).orElse(null),
+                    past.publishedApp().orElse(null));
         }
 
         private static String cut(String text) {
@@ -207,7 +209,8 @@ public final class SessionHistory implements AutoCloseable {
                     Sharing.NONE,
                     choices == null ? Selection.NONE : new Selection(choices),
                     List.of(),
-                    Optional.ofNullable(account).map(AccountId::new));
+                    Optional.ofNullable(account).map(AccountId::new),
+                    Optional.ofNullable(publishedApp));
         }
     }
 }

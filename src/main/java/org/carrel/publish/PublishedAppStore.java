@@ -2,14 +2,17 @@ package org.carrel.publish;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
+import org.carrel.domain.app.AppId;
 import org.carrel.domain.publish.AccountNames;
 import org.carrel.domain.publish.AppAddress;
 import org.carrel.domain.publish.AppRecord;
@@ -43,10 +46,13 @@ public final class PublishedAppStore implements Troubles {
     /// The file may contain old secrets from before this start.
     private final AtomicBoolean hasOldSecrets = new AtomicBoolean(true);
     private volatile long position;
-    private volatile Snapshot snapshot = new Snapshot(-1, -1, Map.of());
+    private volatile Snapshot snapshot = Snapshot.NONE;
 
     /// @param byGuid oldest first, including deleted apps
-    record Snapshot(long position, long accountsVersion, Map<String, PublishedApp> byGuid) {}
+    /// @param contested the addresses that an app had to leave
+    record Snapshot(long position, long accountsVersion, Map<String, PublishedApp> byGuid, Set<AppId> contested) {
+        static final Snapshot NONE = new Snapshot(-1, -1, Map.of(), Set.of());
+    }
 
     public PublishedAppStore(ReplicatedMap<AppRecord> records, Accounts accounts) {
         this.records = records;
@@ -81,8 +87,12 @@ public final class PublishedAppStore implements Troubles {
         Snapshot last = snapshot;
         if (last.position() == now && last.accountsVersion() == accountsVersion) return last;
         Map<String, PublishedApp> byGuid = new LinkedHashMap<>();
-        for (AppRecord app : resolved()) byGuid.put(app.guid(), app.view(names));
-        Snapshot next = new Snapshot(now, accountsVersion, byGuid);
+        Set<AppId> contested = new HashSet<>();
+        for (AppRecord app : resolved()) {
+            byGuid.put(app.guid(), app.view(names));
+            app.labels().address().value().movedFrom().ifPresent(contested::add);
+        }
+        Snapshot next = new Snapshot(now, accountsVersion, byGuid, contested);
         snapshot = next;
         return next;
     }
@@ -114,6 +124,10 @@ public final class PublishedAppStore implements Troubles {
 
     Optional<PublishedApp> findIncludingDeleted(String guid) {
         return Optional.ofNullable(snapshot().byGuid().get(guid));
+    }
+
+    boolean isContested(AppId address) {
+        return snapshot().contested().contains(address);
     }
 
     long countPublishedBy(UserId user) {

@@ -267,14 +267,17 @@ public final class PublishedApps implements Publishing {
     @Override
     public void delete(Asker asker, String app) throws PublishRefusal, InterruptedException {
         PublishedApp found = changeable(asker, app);
-        boolean hadSessions = parts.catalog().hasItsName(found);
+
         parts.shared().change(found, AppRecord::delete);
         note(asker, Audit.What.PUBLISHED_DELETED, found, "title", found.names().shown());
-        if (!hadSessions) return;
+
         End because = End.Stopped.saying(asker.who().user().value(), "the app was deleted");
         for (Session session : parts.shared().others().view().withinReach().toList())
-            if (session.app().equals(found.app()) && session.state().isLive())
-                parts.sessions().stop(session.id(), because);
+            if (session.state().isLive()
+                    && parts.catalog()
+                            .appOf(session)
+                            .filter(it -> it.guid().equals(found.guid()))
+                            .isPresent()) parts.sessions().stop(session.id(), because);
     }
 
     @Override

@@ -49,7 +49,7 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
 
     private final Parts parts;
     private final Map<SessionKey, Trial> trials = new ConcurrentHashMap<>();
-    private volatile Offer offer = new Offer(new PublishedAppStore.Snapshot(-1, -1, Map.of()), Map.of(), Map.of());
+    private volatile Offer offer = new Offer(PublishedAppStore.Snapshot.NONE, Map.of(), Map.of());
     private volatile Names names = new Names(Set.of(), offer, Set.of());
 
     /// @param groups   of a user, now; never blocks
@@ -147,12 +147,12 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
         return claim(app.app()).filter(it -> it.guid().equals(app.guid())).isPresent();
     }
 
-    /// Whether it is of a published app that was deleted.
-    boolean isOfDeleted(Session session) {
-        return claim(session.app())
-                .filter(app ->
-                        app.deleted() && app.created().isBefore(session.since().plusMillis(1)))
-                .isPresent();
+    /// The app that a session runs, even if the app was deleted or has moved. Sessions that an earlier version started
+    /// have no GUID, so their address must do.
+    Optional<PublishedApp> appOf(Session session) {
+        if (session.publishedApp().isPresent())
+            return parts.book().findIncludingDeleted(session.publishedApp().get());
+        return claim(session.app()).filter(app -> !app.created().isAfter(session.since()));
     }
 
     private Optional<PublishedApp> claim(AppId id) {
@@ -257,7 +257,13 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
 
     @Override
     public Optional<LogReaders> logReaders(Session session) {
-        return claim(session.app()).map(app -> LogReaders.of(app, session));
+        if (session.publishedApp().isEmpty() && claim(session.app()).isEmpty()) return Optional.empty();
+        // Without a GUID, the session could be of either app that was published at a contested address.
+        boolean isAmbiguous = session.publishedApp().isEmpty() && parts.book().isContested(session.app());
+        return Optional.of(appOf(session)
+                .filter(_ -> !isAmbiguous)
+                .map(app -> LogReaders.of(app, session))
+                .orElse(LogReaders.NO_OWNERS));
     }
 
     @Override

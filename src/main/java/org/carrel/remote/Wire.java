@@ -91,7 +91,8 @@ final class Wire {
                 orNull(session.demand().gpus()),
                 session.gpus().isEmpty() ? null : session.gpus(),
                 words(session.chosen()),
-                session.account().map(AccountId::value).orElse(null));
+                session.account().map(AccountId::value).orElse(null),
+                session.publishedApp().orElse(null));
     }
 
     static Session session(SessionWords words) {
@@ -106,7 +107,8 @@ final class Wire {
                 sharing(words.sharing()),
                 selection(words.choices()),
                 Optional.ofNullable(words.gpuNames()).orElse(List.of()),
-                Optional.ofNullable(words.account()).map(AccountId::new));
+                Optional.ofNullable(words.account()).map(AccountId::new),
+                Optional.ofNullable(words.publishedApp()));
     }
 
     /// What a newer node says of it and isn't understood here lets nobody in.

@@ -384,7 +384,8 @@ final class Words {
             @Nullable Integer gpus,
             @Nullable List<String> gpuNames,
             @Nullable Map<String, String> choices,
-            @Nullable String account) {
+            @Nullable String account,
+            @Nullable String publishedApp) {
         SessionWords {
             Wire.must(id, "id");
             Wire.must(key, "key");

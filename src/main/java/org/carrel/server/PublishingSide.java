@@ -19,8 +19,8 @@ import org.carrel.port.Publishing;
 import org.carrel.port.Troubles;
 import org.carrel.publish.ArchiveStore;
 import org.carrel.publish.Builds;
-import org.carrel.publish.DeletedAppSessions;
 import org.carrel.publish.Deployments;
+import org.carrel.publish.ObsoleteAppSessions;
 import org.carrel.publish.OtherDesks;
 import org.carrel.publish.OwnPublishDesk;
 import org.carrel.publish.PublishedAppStore;
@@ -93,7 +93,7 @@ final class PublishingSide implements AutoCloseable {
     /// What users ask.
     Publishing serve(Agent agent, ClusterSide cluster, Audit audit) {
         others.join(cluster.views, cluster.nodes);
-        DeletedAppSessions obsolete = new DeletedAppSessions(catalog, agent, agent);
+        ObsoleteAppSessions obsolete = new ObsoleteAppSessions(catalog, agent, agent);
         keeper.open(new ReleaseSweep(book, archives, files, agent::directories, time), () -> {
             obsolete.run();
             book.tidy(cluster.isGateway());

@@ -33,6 +33,7 @@ import org.carrel.domain.publish.Deployment.State;
 import org.carrel.domain.publish.Digest;
 import org.carrel.domain.publish.Permissions;
 import org.carrel.domain.publish.PublishedApp;
+import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
@@ -380,6 +381,70 @@ class PublishedAppsTest {
         lab.replicate();
         Await.until(
                 "its end", () -> !(agent.current().session(id).orElseThrow().state() instanceof SessionState.Ready));
+    }
+
+    @Test
+    void sessions_and_their_logs_stay_with_the_app_that_had_to_move() throws Exception {
+        lab.n(3).isCutOff = true;
+        at(1).create(BEN, "report", "");
+        lab.clock.advance(Duration.ofSeconds(1));
+        at(3).create(CLEO, "report", "");
+        Session bens = publishAndStart(1, BEN, "report");
+        Session cleos = publishAndStart(3, CLEO, "report");
+        lab.n(3).isCutOff = false;
+        lab.replicate();
+
+        assertThat(logReaders(bens)).containsExactly("ben");
+        assertThat(logReaders(cleos)).containsExactly("cleo");
+        Session ofEarlierVersion = new Session(
+                cleos.id(),
+                cleos.key(),
+                cleos.kind(),
+                cleos.demand(),
+                cleos.node(),
+                lab.clock.instant(),
+                cleos.state());
+        assertThat(logReaders(ofEarlierVersion)).isEmpty();
+        Await.until("the session at the lost address stops", () -> !isReady(3, cleos));
+        assertThat(isReady(1, bens)).isTrue();
+    }
+
+    @Test
+    void an_app_that_reuses_an_address_gets_neither_the_sessions_nor_the_logs_of_the_deleted_app() throws Exception {
+        Session former = publishAndStart(2, BEN, "tides");
+        lab.n(2).isCutOff = true;
+        at(1).delete(BEN, "tides");
+        lab.clock.advance(Duration.ofSeconds(1));
+        assertThat(at(1).create(BEN, "tides", "").app()).isEqualTo(TIDES);
+        lab.n(2).isCutOff = false;
+        lab.replicate();
+
+        assertThat(logReaders(former)).isEmpty();
+        Await.until("the deleted app's session stops", () -> !isReady(2, former));
+    }
+
+    private Session publishAndStart(int node, Asker owner, String name) throws Exception {
+        at(node).upload(owner, name, bundle("one"));
+        Deployment deployment = at(node).deploy(owner, name, OptionalInt.empty(), true);
+        Await.until(
+                "it is live",
+                () -> at(node).watch(owner.who(), deployment.id(), 0, Duration.ZERO)
+                        .deployment()
+                        .succeeded());
+        FakeAgent agent = lab.n(node).agent;
+        SessionKey key = new SessionKey(owner.who().user(), new AppId(name), SessionKey.DEFAULT_NAME);
+        agent.offer(lab.n(node).catalog.find(key).orElseThrow().app(), Optional.empty());
+        Session session = ((Begun.Granted) agent.begin(key, new RequestId("r"))).session();
+        agent.ready(session.id());
+        return session;
+    }
+
+    private List<String> logReaders(Session session) {
+        return lab.n(2).catalog.logReaders(session).orElseThrow().names();
+    }
+
+    private boolean isReady(int node, Session session) {
+        return lab.n(node).agent.current().session(session.id()).orElseThrow().state() instanceof SessionState.Ready;
     }
 
     @Test

@@ -169,7 +169,7 @@ final class PublishingLab implements AutoCloseable {
             others.join(this, this::at);
             keeper.open(
                     new ReleaseSweep(book, archives, files, Set::of, clock),
-                    new DeletedAppSessions(catalog, agent, agent));
+                    new ObsoleteAppSessions(catalog, agent, agent));
             SharedBook shared = new SharedBook(book, others);
             deployments = new Deployments(new Deployments.Parts(name, true, shared, archives, rules, clock));
             publishing = replicating(new PublishedApps(new PublishedApps.Parts(

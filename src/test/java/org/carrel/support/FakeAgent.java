@@ -304,6 +304,7 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
         App app = entry.get().app();
         SessionState reserved = new SessionState.Reserved(now.plusSeconds(60), 0);
         Session session = new Session(nextId(), key, app.kind(), app.demand(), NODE, now, reserved)
+                .of(app)
                 .boundTo(users.statuses.accountOf(key.owner()));
         sessions.put(session.id(), session);
         stages.put(session.id(), Progress.at(Stage.RESERVED));

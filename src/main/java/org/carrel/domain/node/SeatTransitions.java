@@ -89,7 +89,8 @@ final class SeatTransitions {
                         rules.node(),
                         now,
                         new Starting(now.plus(app.startTimeout()), Optional.empty()))
-                .boundTo(begin.account());
+                .boundTo(begin.account())
+                .of(app);
         sessions.put(new Entry(
                 seat, app.startTimeout(), Optional.empty(), Optional.empty(), Optional.of(new Seat(shared, false))));
         return seat;

@@ -160,17 +160,18 @@ final class SessionTransitions {
         Reserved reserved = new Reserved(now.plus(rules.reservationLife()), 0);
         App app = begin.app();
         Session session = new Session(
-                id,
-                begin.key(),
-                app.kind(),
-                app.demand(),
-                rules.node(),
-                now,
-                reserved,
-                Sharing.NONE,
-                app.choices().made(),
-                List.of(),
-                begin.account());
+                        id,
+                        begin.key(),
+                        app.kind(),
+                        app.demand(),
+                        rules.node(),
+                        now,
+                        reserved,
+                        Sharing.NONE,
+                        app.choices().made(),
+                        List.of())
+                .boundTo(begin.account())
+                .of(app);
         put(new Entry(session, app.startTimeout(), Optional.of(app), Optional.empty()));
         settle();
         return session(id).orElseThrow();

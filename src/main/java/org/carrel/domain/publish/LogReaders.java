@@ -6,20 +6,24 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 
-/// Who reads what a session of a published app has printed. That may be the app's secrets, so it isn't the session's
-/// user, but administrators and these.
-/// @param owners of the app; none where it is deleted, or may not be the one that ran
+/// Who may read the log of a published app's session. The log can contain the app's secrets, so it is open to
+/// administrators and the app's owners, and not to the session's user.
+/// @param owners empty if the app was deleted or is unknown
 public record LogReaders(Set<UserId> owners) {
     public LogReaders {
         owners = Set.copyOf(owners);
     }
 
-    /// A session that is older than all deployments may be of an app that had the name before.
-    /// @param app has the name of the session's app, or was the last to have it
+    public static final LogReaders NO_OWNERS = new LogReaders(Set.of());
+
+    /// @param app the app with the session's GUID. If an earlier version started the session, it has no GUID; pass the
+    ///            app at its address then. Such a session counts only if the app was deployed before it started.
     public static LogReaders of(PublishedApp app, Session session) {
-        boolean isItsOwn =
-                app.history().deployments().stream().anyMatch(it -> !it.at().isAfter(session.since()));
-        return new LogReaders(isItsOwn ? app.owners() : Set.of());
+        boolean isItsOwn = session.publishedApp()
+                .map(app.guid()::equals)
+                .orElseGet(() -> app.history().deployments().stream()
+                        .anyMatch(it -> !it.at().isAfter(session.since())));
+        return isItsOwn && !app.deleted() ? new LogReaders(app.owners()) : NO_OWNERS;
     }
 
     public boolean include(Principal who) {

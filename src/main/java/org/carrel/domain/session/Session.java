@@ -3,7 +3,9 @@ package org.carrel.domain.session;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Published;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.NodeName;
@@ -20,6 +22,8 @@ import org.carrel.domain.user.Owner;
 /// @param chosen what it was begun with, of the choices that its app offers
 /// @param gpus   names of those that are its own, from its start on
 /// @param account the owner's account; empty if the owner is not a user, or an earlier version started the session
+/// @param publishedApp the GUID, if the app is a published one. Its address can pass to another app, but its
+///                     GUID cannot.
 public record Session(
         SessionId id,
         SessionKey key,
@@ -31,7 +35,8 @@ public record Session(
         Sharing sharing,
         Selection chosen,
         List<String> gpus,
-        Optional<AccountId> account) {
+        Optional<AccountId> account,
+        Optional<String> publishedApp) {
     public Session {
         gpus = List.copyOf(gpus);
     }
@@ -48,7 +53,7 @@ public record Session(
             Sharing sharing,
             Selection chosen,
             List<String> gpus) {
-        this(id, key, kind, demand, node, since, state, sharing, chosen, gpus, Optional.empty());
+        this(id, key, kind, demand, node, since, state, sharing, chosen, gpus, Optional.empty(), Optional.empty());
     }
 
     /// Its owner's alone, of an app without choices, and without GPUs.
@@ -73,24 +78,31 @@ public record Session(
 
     /// A warm one that gets its user.
     public Session claimed(SessionKey by, Instant at, SessionState.Starting next) {
-        return new Session(id, by, kind, demand, node, at, next, Sharing.NONE, chosen, gpus);
+        return new Session(
+                id, by, kind, demand, node, at, next, Sharing.NONE, chosen, gpus, Optional.empty(), publishedApp);
     }
 
     public Session in(SessionState next) {
-        return new Session(id, key, kind, demand, node, since, next, sharing, chosen, gpus, account);
+        return new Session(id, key, kind, demand, node, since, next, sharing, chosen, gpus, account, publishedApp);
     }
 
     public Session shared(Sharing next) {
-        return new Session(id, key, kind, demand, node, since, state, next, chosen, gpus, account);
+        return new Session(id, key, kind, demand, node, since, state, next, chosen, gpus, account, publishedApp);
     }
 
     public Session with(List<String> others) {
-        return new Session(id, key, kind, demand, node, since, state, sharing, chosen, others, account);
+        return new Session(id, key, kind, demand, node, since, state, sharing, chosen, others, account, publishedApp);
     }
 
     /// Records the owner's account, unless the session already has one.
     public Session boundTo(Optional<AccountId> owner) {
         if (account.isPresent() || owner.isEmpty()) return this;
-        return new Session(id, key, kind, demand, node, since, state, sharing, chosen, gpus, owner);
+        return new Session(id, key, kind, demand, node, since, state, sharing, chosen, gpus, owner, publishedApp);
+    }
+
+    /// Records which published app the session runs, if any.
+    public Session of(App app) {
+        Optional<String> guid = app.launching().published().map(Published::guid);
+        return new Session(id, key, kind, demand, node, since, state, sharing, chosen, gpus, account, guid);
     }
 }
