@@ -40,6 +40,7 @@ import org.carrel.port.Begun;
 import org.carrel.port.Homes;
 import org.carrel.port.Nodes;
 import org.carrel.port.Outlook;
+import org.carrel.port.QuotaGrants;
 import org.carrel.port.SessionRequest;
 import org.carrel.port.Starts;
 import org.carrel.port.UsedTime;
@@ -99,6 +100,7 @@ public final class Placements implements Starts, AutoCloseable {
             BooleanSupplier isGateway,
             BooleanSupplier ready,
             UsedTime used,
+            QuotaGrants grants,
             InstantSource time) {}
 
     public Placements(Parts parts) {
@@ -129,6 +131,7 @@ public final class Placements implements Starts, AutoCloseable {
                 recentEnds,
                 context.ready(),
                 parts.used(),
+                parts.grants(),
                 parts.time()));
     }
 

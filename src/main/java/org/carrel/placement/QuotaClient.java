@@ -16,7 +16,6 @@ import org.carrel.domain.placement.PlacementStage;
 import org.carrel.domain.placement.PlacementState;
 import org.carrel.domain.quota.Allowance;
 import org.carrel.domain.quota.Budget;
-import org.carrel.domain.quota.Grant;
 import org.carrel.domain.quota.Limit;
 import org.carrel.domain.quota.QuotaAnswer;
 import org.carrel.domain.quota.QuotaCall;
@@ -26,6 +25,7 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
 import org.carrel.port.AppCatalog;
 import org.carrel.port.Begun;
+import org.carrel.port.QuotaGrants;
 import org.carrel.port.SessionRequest;
 import org.carrel.port.UsedTime;
 import org.carrel.port.View;
@@ -62,6 +62,7 @@ final class QuotaClient {
             RecentEnds departures,
             Placement.Readiness ready,
             UsedTime used,
+            QuotaGrants grants,
             InstantSource time) {}
 
     QuotaClient(Parts parts) {
@@ -75,7 +76,7 @@ final class QuotaClient {
         Owner user = start.key().owner();
         Allowance allowance = parts.catalogue()
                 .allowance(app, user)
-                .with(Grant.in(view.remembered()), user, parts.time().instant());
+                .with(parts.grants().all(), user, parts.time().instant());
         boolean returns = view.live(start.key())
                 .filter(session -> view.silentSince(session).isEmpty())
                 .isPresent();

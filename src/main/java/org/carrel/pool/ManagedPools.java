@@ -16,6 +16,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.carrel.domain.pool.PoolEffect.Run;
 import org.carrel.domain.pool.PoolEvent;
+import org.carrel.domain.pool.PoolOverride;
 import org.carrel.domain.pool.PoolPlan;
 import org.carrel.domain.pool.PoolRules;
 import org.carrel.domain.pool.PoolState;
@@ -62,7 +63,7 @@ public final class ManagedPools implements Pools, AutoCloseable {
             boolean beats)
             throws IOException, InterruptedException {
         Map<String, List<Run>> months = months(sites, runs, time);
-        this.poolOverrides = new SignedOverrides(poolOverrides, key);
+        this.poolOverrides = poolOverrides;
         this.time = time;
         for (Site site : sites) {
             LastUses uses = new LastUses();
@@ -127,7 +128,7 @@ public final class ManagedPools implements Pools, AutoCloseable {
 
     void beat() {
         for (Managed pool : pools.values()) {
-            pool.manager().rule(choice(pool.settings()).over(pool.settings()));
+            pool.manager().rule(choice(pool.settings()).applyTo(pool.settings()));
             if (choice(pool.settings()).draining()) retireFree(pool);
             pool.manager().beat();
         }
@@ -146,25 +147,8 @@ public final class ManagedPools implements Pools, AutoCloseable {
                             && !slot.notes().ready()) pool.manager().tell(new PoolEvent.Retire(slot.number(), false));
     }
 
-    /// The latest of all nodes that fits.
     private PoolOverride choice(PoolRules settings) {
-        PoolOverride latest = PoolOverride.none(settings);
-        List<String> all = new ArrayList<>(poolOverrides.others(settings.name()));
-        poolOverrides.own(settings.name()).ifPresent(all::add);
-        for (String text : all) {
-            Optional<PoolOverride> choice = PoolOverride.parse(text).filter(it -> fits(it, settings));
-            if (choice.isPresent() && choice.get().at().isAfter(latest.at())) latest = choice.get();
-        }
-        return latest.by(settings);
-    }
-
-    private static boolean fits(PoolOverride choice, PoolRules settings) {
-        try {
-            choice.over(settings);
-            return true;
-        } catch (IllegalArgumentException unfit) {
-            return false;
-        }
+        return poolOverrides.of(settings.name());
     }
 
     @Override
@@ -177,7 +161,7 @@ public final class ManagedPools implements Pools, AutoCloseable {
             all.add(new Pool(
                     sight.rules(),
                     pool.purpose(),
-                    chosen.minFree(),
+                    chosen.sizeFor(pool.settings()).minFree(),
                     Stream.concat(
                                     state.slots().stream().map(slot -> place(sight, slot)),
                                     pool.inherited().places().stream())
@@ -301,28 +285,20 @@ public final class ManagedPools implements Pools, AutoCloseable {
     public void resize(String name, Optional<Integer> minFree, Optional<Integer> max)
             throws IOException, InterruptedException {
         PoolRules settings = pool(name).settings();
-        PoolOverride now = choice(settings);
-        keep(
-                settings,
-                new PoolOverride(
-                        minFree.orElse(now.minFree()),
-                        max.orElse(now.max()),
-                        now.draining(),
-                        now.over(),
-                        time.instant()));
+        poolOverrides.resize(settings, minFree, max);
+        applyNow(settings);
     }
 
     @Override
     public void drain(String name, boolean draining) throws IOException, InterruptedException {
         PoolRules settings = pool(name).settings();
-        PoolOverride now = choice(settings);
-        keep(settings, new PoolOverride(now.minFree(), now.max(), draining, now.over(), time.instant()));
+        poolOverrides.drain(name, draining);
+        applyNow(settings);
     }
 
-    /// In force when it returns, so that who asks then is told the new numbers.
-    private void keep(PoolRules settings, PoolOverride choice) throws IOException, InterruptedException {
-        PoolRules rules = choice.over(settings);
-        poolOverrides.keep(settings.name(), choice.text());
+    /// Waits for the new rules to take effect, so that the response shows the new numbers.
+    private void applyNow(PoolRules settings) throws IOException, InterruptedException {
+        PoolRules rules = choice(settings).applyTo(settings);
         try {
             pool(settings.name()).manager().rule(rules).get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | CancellationException | TimeoutException busy) {

@@ -1,17 +1,39 @@
 package org.carrel.pool;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import org.carrel.domain.pool.PoolOverride;
+import org.carrel.domain.pool.PoolRules;
+import org.carrel.store.RecordType;
+import org.carrel.store.ReplicatedMap;
 
-/// Where what administrators changed of pools is kept, over restarts and for all managers.
-public interface PoolOverrides {
-    /// @return what this node keeps of the pool
-    Optional<String> own(String pool);
+/// The administrators' changes to pools in the replicated store, by the pool's name. Only gateways can write them, so
+/// a node that only runs sessions cannot rent machines.
+public record PoolOverrides(ReplicatedMap<PoolOverride> records) {
+    private static final int MAX_POOLS = 1_000;
 
-    /// @return texts of this pool from the other nodes that are known; they may be old
-    List<String> others(String pool);
+    public static final RecordType<PoolOverride> TYPE =
+            RecordType.of("pool-overrides", PoolOverride.class, PoolOverride::merged, MAX_POOLS);
 
-    /// On this node's disk when it returns, instead of what was there.
-    void keep(String pool, String text) throws IOException;
+    PoolOverride of(String pool) {
+        return records.get(pool).orElse(PoolOverride.NONE);
+    }
+
+    void resize(PoolRules settings, Optional<Integer> minFree, Optional<Integer> max)
+            throws IOException, InterruptedException {
+        records.update(
+                settings.name(),
+                known -> known.orElse(PoolOverride.NONE).resized(settings, minFree, max, records.writer()));
+        records.awaitReplication();
+    }
+
+    /// Draining takes effect even on a full disk.
+    void drain(String pool, boolean draining) throws IOException, InterruptedException {
+        Function<Optional<PoolOverride>, PoolOverride> change =
+                known -> known.orElse(PoolOverride.NONE).drained(draining, records.writer());
+        if (draining) records.enforce(pool, change);
+        else records.update(pool, change);
+        records.awaitReplication();
+    }
 }

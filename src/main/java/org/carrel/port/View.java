@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.domain.node.Metadata;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
@@ -106,16 +105,6 @@ public record View(
                                 (Session session) -> silentSince(session).isEmpty())
                         .thenComparing(Session::since)
                         .thenComparing(Session::id));
-    }
-
-    /// What all machines were told to remember, as far as it is known here.
-    public Stream<Metadata> remembered() {
-        return Stream.concat(
-                        nodes.stream(),
-                        others.values().stream()
-                                .flatMap(other -> other.hint().stream())
-                                .map(OtherNode.Hint::facts))
-                .map(NodeFacts::metadata);
     }
 
     /// Whether a machine of this cluster has that name.

@@ -41,6 +41,7 @@ import org.carrel.port.Nodes;
 import org.carrel.port.Notices;
 import org.carrel.port.Pools;
 import org.carrel.port.Publishing;
+import org.carrel.port.QuotaGrants;
 import org.carrel.port.Replicas;
 import org.carrel.port.ServiceLauncher;
 import org.carrel.port.Sessions;
@@ -99,6 +100,7 @@ public final class Api implements Handler {
             Invites invites,
             AppCatalog catalogue,
             UsageReports usage,
+            QuotaGrants grants,
             Prices prices,
             Supplier<Addresses> addresses,
             Function<KindId, ProxyRules> rules,
@@ -178,7 +180,7 @@ public final class Api implements Handler {
         routes.addAll(new MachineAccountResources(parts.views(), parts.at()).routes());
         routes.addAll(new MetadataResources(parts.views(), parts.at(), parts.audit()).routes());
         routes.addAll(new QuotaResources(
-                        parts.catalogue(), parts.views(), parts.usage(), parts.at(), parts.people(), parts.audit())
+                        parts.catalogue(), parts.views(), parts.usage(), parts.grants(), parts.people(), parts.audit())
                 .routes());
         routes.addAll(new HomeResources(
                         parts.homes(), parts.replicas(), parts.at(), parts.views(), parts.people(), parts.audit())

@@ -16,7 +16,6 @@ import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.node.Metadata;
-import org.carrel.domain.quota.Grant;
 import org.carrel.port.NodeFacts;
 import org.carrel.port.OtherNode;
 import org.carrel.port.View;
@@ -166,10 +165,10 @@ public final class NodeMapper {
         return value.orElse(null);
     }
 
-    /// What was granted to users is between them and administrators.
+    /// Earlier versions keep quota increases in the metadata, and other users must not see them.
     private static Map<String, String> remembered(NodeFacts facts) {
         Map<String, String> shown = new TreeMap<>(facts.metadata().entries());
-        shown.keySet().removeIf(Grant::isKey);
+        shown.keySet().removeIf(key -> key.startsWith("grant."));
         return shown;
     }
 }

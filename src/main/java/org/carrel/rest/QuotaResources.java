@@ -6,21 +6,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.carrel.api.ApiWords;
 import org.carrel.api.GrantRequest;
 import org.carrel.api.Items;
 import org.carrel.api.QuotaInfo;
 import org.carrel.domain.access.AccessRule;
-import org.carrel.domain.machine.NodeName;
-import org.carrel.domain.node.Metadata;
 import org.carrel.domain.quota.Grant;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
@@ -29,10 +23,8 @@ import org.carrel.port.AppCatalog;
 import org.carrel.port.Audit;
 import org.carrel.port.Audit.Entry;
 import org.carrel.port.Audit.What;
-import org.carrel.port.Nodes;
-import org.carrel.port.OtherNode;
+import org.carrel.port.QuotaGrants;
 import org.carrel.port.UsageReports;
-import org.carrel.port.View;
 import org.carrel.port.Views;
 import org.carrel.rest.Route.Parameter.Type;
 import org.carrel.rest.Route.Shape;
@@ -47,7 +39,7 @@ final class QuotaResources {
     private final AppCatalog appCatalog;
     private final Views views;
     private final UsageReports usage;
-    private final Nodes nodes;
+    private final QuotaGrants grants;
     private final Predicate<UserId> people;
     private final Audit audit;
     private final SecureRandom random = new SecureRandom();
@@ -56,14 +48,14 @@ final class QuotaResources {
             AppCatalog appCatalog,
             Views views,
             UsageReports usage,
-            Nodes nodes,
+            QuotaGrants grants,
             Predicate<UserId> people,
             Audit audit) {
         this.people = people;
         this.appCatalog = appCatalog;
         this.views = views;
         this.usage = usage;
-        this.nodes = nodes;
+        this.grants = grants;
         this.audit = audit;
     }
 
@@ -104,25 +96,24 @@ final class QuotaResources {
                                 one,
                                 "the quota increase was granted; the response contains the user's updated quota")
                         .fails(404, "the user does not exist")
-                        .fails(409, "this node cannot store any more temporary quota increases")
+                        .fails(409, "there are too many temporary quota increases, or this node is not a gateway")
                         .by(this::grant),
                 Route.delete(ONE + "/grants/{id}", "endGrant", "Revoke a temporary quota increase before it expires")
                         .to(AccessRule.ADMIN)
                         .answers(204, new Shape.Nothing(), "the temporary quota increase was revoked")
                         .fails(404, "the temporary quota increase does not exist")
-                        .fails(503, "the node that stores the temporary quota increase is not responding")
+                        .fails(
+                                503,
+                                "only from a node of an earlier version: the node that stores the increase is not responding")
                         .by(this::end));
     }
 
-    /// @param newest what a machine remembers since a moment, which isn't in the view yet
-    private QuotaMapper folding(Optional<Owner> only, Metadata newest) {
-        View view = views.current();
-        List<Grant> grants = Grant.in(Stream.concat(view.remembered(), Stream.of(newest)));
-        return new QuotaMapper(appCatalog, view, usage, grants, only, Instant.now());
+    private QuotaMapper folding(Optional<Owner> only) {
+        return new QuotaMapper(appCatalog, views.current(), usage, grants.all(), only, Instant.now());
     }
 
     private Answer list(ApiCall apiCall) throws IOException, InterruptedException {
-        QuotaMapper folding = folding(Optional.empty(), Metadata.NONE);
+        QuotaMapper folding = folding(Optional.empty());
         List<QuotaInfo> quotas = new ArrayList<>();
         for (UserId user : folding.users()) quotas.add(folding.of(user));
         if (apiCall.flag("limited")) quotas.removeIf(quota -> !quota.limited());
@@ -134,7 +125,7 @@ final class QuotaResources {
         UserId user = user(apiCall);
         if (!apiCall.asker().user().equals(user) && !apiCall.asker().isAdmin())
             throw apiCall.refuse(404, "quota not found; see " + ApiWords.ME + " for your user name");
-        QuotaMapper folding = folding(Optional.of(user), Metadata.NONE);
+        QuotaMapper folding = folding(Optional.of(user));
         // who was removed may have used time this week, and a local asker is no user
         if (!people.test(user)
                 && !apiCall.asker().user().equals(user)
@@ -150,13 +141,10 @@ final class QuotaResources {
         if (expires < LEAST_SECONDS || expires > MOST_SECONDS)
             throw apiCall.refuse(400, "expiresIn: must be from " + LEAST_SECONDS + " to " + MOST_SECONDS + " seconds");
         Grant grant = made(apiCall, user, asked, Instant.now().plusSeconds(expires));
-        View view = views.current();
-        NodeName here = view.nodes().getFirst().name();
-        Metadata now;
         try {
-            now = nodes.at(here).change(withoutOld(grant, view));
-        } catch (IllegalArgumentException tooMany) {
-            throw apiCall.refuse(409, String.valueOf(tooMany.getMessage()));
+            grants.add(grant);
+        } catch (IllegalStateException refused) {
+            throw apiCall.refuse(409, String.valueOf(refused.getMessage()));
         }
         audit.note(Entry.of(What.QUOTA_GRANT, apiCall.asker().user(), Entry.OK)
                 .with("to", user)
@@ -164,7 +152,7 @@ final class QuotaResources {
                 .with("sessions", grant.sessions())
                 .with("until", grant.until())
                 .asked(apiCall.head()));
-        return ApiCall.json(201, folding(Optional.of(user), now).of(user));
+        return ApiCall.json(201, folding(Optional.of(user)).of(user));
     }
 
     private Grant made(ApiCall apiCall, UserId user, GrantRequest asked, Instant until) {
@@ -183,54 +171,23 @@ final class QuotaResources {
         }
     }
 
-    /// Makes room of what is over on this machine.
-    private static Metadata.Change withoutOld(Grant grant, View view) {
-        Set<String> over = new HashSet<>();
-        for (Grant old : Grant.in(view.nodes().stream().map(facts -> facts.metadata())))
-            if (!old.holds(Instant.now())) over.add(Grant.key(old.id()));
-        return new Metadata.Change(grant.change().set(), over);
-    }
-
-    private Answer end(ApiCall apiCall) throws InterruptedException {
+    private Answer end(ApiCall apiCall) throws IOException, InterruptedException {
         UserId user = user(apiCall);
         String id = apiCall.name("id");
-        View view = views.current();
-        boolean found = false;
-        for (var node : remembering(view).entrySet())
-            for (Grant grant : Grant.in(Stream.of(node.getValue())))
-                if (grant.id().equals(id) && grant.user().equals(user)) {
-                    forget(apiCall, node.getKey(), id);
-                    found = true;
-                }
-        if (!found)
+        Optional<Grant> grant = grants.all().stream()
+                .filter(it -> it.id().equals(id) && it.user().equals(user))
+                .findFirst();
+        if (grant.isEmpty())
             throw apiCall.refuse(
                     404,
                     "temporary quota increase not found; see " + ApiWords.QUOTAS + "/" + user
                             + " for the user's current increases");
+        grants.revoke(grant.get());
         audit.note(Entry.of(What.QUOTA_GRANT, apiCall.asker().user(), "ended")
                 .with("to", user)
                 .with("grant", id)
                 .asked(apiCall.head()));
         return Answer.empty(204);
-    }
-
-    private void forget(ApiCall apiCall, NodeName node, String id) throws InterruptedException {
-        try {
-            nodes.at(node).change(Metadata.Change.remove(Grant.key(id)));
-        } catch (IOException silent) {
-            throw apiCall.refuse(
-                    503,
-                    node + " is not responding, and this temporary quota increase is"
-                            + " stored on that node; try again when the node is back up");
-        }
-    }
-
-    private static Map<NodeName, Metadata> remembering(View view) {
-        Map<NodeName, Metadata> all = new java.util.HashMap<>();
-        for (OtherNode other : view.others().values())
-            other.hint().ifPresent(hint -> all.put(other.name(), hint.facts().metadata()));
-        view.nodes().forEach(facts -> all.put(facts.name(), facts.metadata()));
-        return all;
     }
 
     private static UserId user(ApiCall apiCall) {

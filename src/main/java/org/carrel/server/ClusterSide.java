@@ -96,6 +96,8 @@ final class ClusterSide implements AutoCloseable {
     private final Settings settings;
     private final Heard heard;
     private final BooleanSupplier othersAnswer;
+    /// whether a peer runs a version without the replicated store
+    final BooleanSupplier hasLegacyPeers;
     private final Optional<Carrying> carrying;
 
     /// What connections to sessions need, of this node's users and of others'.
@@ -179,6 +181,7 @@ final class ClusterSide implements AutoCloseable {
         carrying = Optional.empty();
         heard = _ -> {};
         othersAnswer = () -> false;
+        hasLegacyPeers = () -> false;
         views = agent;
         sessions = agent;
         admission = agent;
@@ -246,6 +249,7 @@ final class ClusterSide implements AutoCloseable {
             };
             // by a WebSocket a node reaches others without ever being a member
             othersAnswer = () -> neighbours.doors().stream().anyMatch(at -> !(at instanceof DoorUrl));
+            hasLegacyPeers = () -> !records.legacyPeers().isEmpty();
             views = neighbours;
             sessions = new ClusterSessions(agent, neighbours, others);
             ClusterAdmission gate = open(new ClusterAdmission(agent, neighbours, calls, statuses));

@@ -56,10 +56,11 @@ final class PoolSide implements Pools, AutoCloseable {
 
     /// @param managed   as `managed` says
     /// @param directory the node's own
+    /// @param key from [#orderKey]
     PoolSide(
             List<PoolSettings> managed,
             Path directory,
-            Optional<ClusterKey> cluster,
+            OrderKey key,
             PoolOverrides poolOverrides,
             MachineRuns runs,
             InstantSource time)
@@ -69,9 +70,14 @@ final class PoolSide implements Pools, AutoCloseable {
         this.poolOverrides = poolOverrides;
         this.runs = runs;
         this.time = time;
-        Optional<byte[]> shared = cluster.flatMap(it -> it.derived(ORDERS));
-        this.key = new OrderKey(shared.isPresent() ? shared.get() : ownSeed(directory));
+        this.key = key;
         this.opening = Thread.ofVirtual().name("pools-open").start(this::open);
+    }
+
+    /// @param directory the node's own
+    static OrderKey orderKey(Optional<ClusterKey> cluster, Path directory) throws IOException {
+        Optional<byte[]> shared = cluster.flatMap(it -> it.derived(ORDERS));
+        return new OrderKey(shared.isPresent() ? shared.get() : ownSeed(directory));
     }
 
     /// Those that this node may manage. Of one that isn't a gateway nobody believes where a machine is; and who

@@ -78,7 +78,10 @@ import org.carrel.legacy.LegacyApps;
 import org.carrel.legacy.LegacyBridge;
 import org.carrel.legacy.LegacyCourses;
 import org.carrel.legacy.LegacyCredentials;
+import org.carrel.legacy.LegacyGrants;
+import org.carrel.legacy.LegacyMetadata;
 import org.carrel.legacy.LegacyNotice;
+import org.carrel.legacy.LegacyPoolOverrides;
 import org.carrel.legacy.LegacyUsers;
 import org.carrel.notice.Announcement;
 import org.carrel.notice.NoticeBoard;
@@ -88,8 +91,10 @@ import org.carrel.page.ElsewhereRule;
 import org.carrel.page.PortalPages;
 import org.carrel.page.PortalSettings;
 import org.carrel.placement.AccountStarts;
+import org.carrel.placement.GrantStore;
 import org.carrel.placement.NodeAnswers;
 import org.carrel.placement.Placements;
+import org.carrel.pool.PoolOverrides;
 import org.carrel.port.Accounts;
 import org.carrel.port.AppCatalog;
 import org.carrel.port.BackupDesk;
@@ -165,6 +170,8 @@ public final class Server implements AutoCloseable {
     private final BackupSide backups;
     private final LocalNode here;
     private final NoticeBoard notices;
+    private final GrantStore grants;
+    private final PoolOverrides poolOverrides;
     private final ClusterSide cluster;
     private final OtherUsersFiles otherUsersFiles;
     private final AllLedgers ledgers;
@@ -320,6 +327,8 @@ public final class Server implements AutoCloseable {
             ReplicatedMap<Announcement> announced = store.map(Announcement.TYPE);
             legacy.add(new LegacyNotice(store, announced));
             notices = new NoticeBoard(announced, catalogue::notices, time);
+            grants = new GrantStore(store.map(GrantStore.TYPE), accounts);
+            poolOverrides = new PoolOverrides(store.map(PoolOverrides.TYPE));
             List<Listening> forGateway = new ArrayList<>(listening);
             Optional<Listening> forDoor = listening.stream()
                     .filter(it -> clusterKey.isPresent() && it.isAt(ClusterSide.address(settings)))
@@ -357,6 +366,7 @@ public final class Server implements AutoCloseable {
             Optional<ListenerCertificate> certificate = openCertificate();
             fronts = open(fronts(certificate));
             List<PoolSettings> managed = PoolSide.managed(settings.pools(), clusterKey, cluster::isGateway);
+            if (cluster.isGateway()) openLegacyMetadata(managed, clusterKey);
             pools = pools(managed, clusterKey);
             machines = open(MachineGate.open(
                     cluster.admission, pools, plugIns.rules(RStudioDriver.ID).withoutSignOn()));
@@ -423,6 +433,7 @@ public final class Server implements AutoCloseable {
                         || isMember()
                         || deadline.isOver(time.instant(), cluster.othersAnswer()),
                 ledger.usedTime(ledgers),
+                grants,
                 time));
         metrics.gauge(
                 "carrel.placements",
@@ -450,14 +461,27 @@ public final class Server implements AutoCloseable {
         return fronts;
     }
 
+    /// Must be opened before the pools, so that a pool that an earlier version drained rents nothing.
+    private void openLegacyMetadata(List<PoolSettings> managed, Optional<ClusterKey> key) throws IOException {
+        List<LegacyMetadata.Part> parts = new ArrayList<>();
+        parts.add(new LegacyGrants(grants.records(), accounts, agent, cluster.nodes, time));
+        if (!managed.isEmpty())
+            parts.add(new LegacyPoolOverrides(
+                    poolOverrides.records(),
+                    managed.stream().map(PoolSettings::rules).toList(),
+                    PoolSide.orderKey(key, Launchers.nodeDirectory(settings)),
+                    agent));
+        open(new LegacyMetadata(parts, cluster.views, cluster.hasLegacyPeers));
+    }
+
     /// @param managed by this node
     private Pools pools(List<PoolSettings> managed, Optional<ClusterKey> key) throws IOException {
         if (!managed.isEmpty())
             here.serves(open(new PoolSide(
                     managed,
                     Launchers.nodeDirectory(settings),
-                    key,
-                    new PoolChoices(agent, cluster.views),
+                    PoolSide.orderKey(key, Launchers.nodeDirectory(settings)),
+                    poolOverrides,
                     ledger.machineRuns(ledgers),
                     time)));
         PoolsOfAll.announce(managed, agent);
@@ -487,6 +511,7 @@ public final class Server implements AutoCloseable {
                 cluster::invite,
                 offered,
                 usage,
+                grants,
                 settings.ledger().prices(),
                 this::addresses,
                 plugIns::rules,

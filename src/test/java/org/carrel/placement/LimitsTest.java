@@ -117,10 +117,9 @@ class LimitsTest {
                     0,
                     Instant.now().plusSeconds(3600),
                     "admin");
-            lab.node(1).metadata = lab.node(1).metadata.with(grant.change());
-            lab.gossip();
+            lab.grants.add(grant);
             assertThat(lab.node(2).placements.start(start("ada", "b", "r4", true)))
-                    .as("granted at another machine")
+                    .as("after a quota increase")
                     .isInstanceOf(Begun.Granted.class);
         }
     }

@@ -42,16 +42,19 @@ import org.carrel.domain.usage.CalendarWeek;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.http.RequestId;
+import org.carrel.port.Accounts;
 import org.carrel.port.AppCatalog;
 import org.carrel.port.Homes;
 import org.carrel.port.NodeFacts;
 import org.carrel.port.OtherNode;
+import org.carrel.port.QuotaGrants;
 import org.carrel.port.Reservations;
 import org.carrel.port.SessionRequest;
 import org.carrel.port.UsedTime;
 import org.carrel.port.View;
 import org.carrel.port.ViewBoard;
 import org.carrel.support.FakeNode;
+import org.carrel.support.Stores;
 
 /// Nodes that decide as real ones do and launch nothing, each with a gateway's placements, in one program.
 final class PlaceLab implements AutoCloseable {
@@ -113,6 +116,7 @@ final class PlaceLab implements AutoCloseable {
                             Map.of(DESK.value(), used.getOrDefault(user.value(), Duration.ZERO)),
                             new CalendarWeek(Instant.EPOCH, WEEK_ENDS),
                             Set.of()),
+                    grants,
                     InstantSource.system()));
         }
 
@@ -267,6 +271,7 @@ final class PlaceLab implements AutoCloseable {
     };
 
     /// this week, by user
+    final QuotaGrants grants = new GrantStore(Stores.map(GrantStore.TYPE), Accounts.BY_NAME);
     final Map<String, Duration> used = new ConcurrentHashMap<>();
     static final Instant WEEK_ENDS = Instant.parse("2100-01-04T00:00:00Z");
 

@@ -9,6 +9,8 @@ import org.carrel.domain.pool.SlotState;
 import org.carrel.domain.user.UserId;
 import org.carrel.port.Pools;
 import org.carrel.port.Pools.Wanted;
+import org.carrel.store.ReplicatedStore;
+import org.carrel.support.Stores;
 import org.carrel.support.ec2.FakeEc2.Fate;
 import org.carrel.support.ec2.FakeEc2.Trouble;
 import org.carrel.support.ec2.FakeInstance;
@@ -313,11 +315,13 @@ class ManagedPoolsTest {
         }
     }
 
-    /// Any node may write such a text for itself, also one that only runs sessions.
     @Test
     void only_managers_change_a_pool() throws Exception {
         try (PoolHouse pool = PoolHouse.warm(1, 5)) {
-            pool.told.add("5/5 instead of 1/5 since 2999-01-01T00:00:00Z");
+            ReplicatedStore agent = Stores.inMemory(pool.time);
+            new PoolOverrides(agent.map(PoolOverrides.TYPE))
+                    .resize(pool.pools().all().pools().getFirst().rules(), Optional.of(5), Optional.empty());
+            Stores.send(agent, false, pool.store, true);
             pool.turn();
             assertThat(pool.pools().all().pools().getFirst().rules().minFree()).isEqualTo(1);
             pool.resize(2, 4);

@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +26,8 @@ import org.carrel.domain.user.UserId;
 import org.carrel.launch.ec2.Ec2Engine;
 import org.carrel.port.MachineRuns;
 import org.carrel.port.Pools;
+import org.carrel.store.ReplicatedStore;
+import org.carrel.support.Stores;
 import org.carrel.support.ec2.FakeEc2;
 import org.carrel.support.ec2.FakeInstance;
 
@@ -44,9 +45,8 @@ final class PoolHouse implements AutoCloseable {
     private final PoolRules rules;
     private final String userData;
     private String image = "ami-1";
-    private final Map<String, String> chosen = new HashMap<>();
-    /// what other nodes say was chosen
-    final List<String> told = new CopyOnWriteArrayList<>();
+    final ReplicatedStore store = Stores.inMemory(time);
+    private final PoolOverrides poolOverrides = new PoolOverrides(store.map(PoolOverrides.TYPE));
     private final List<ManagedPools> managers = new ArrayList<>();
     final Ledger ledger = new Ledger();
 
@@ -109,22 +109,6 @@ final class PoolHouse implements AutoCloseable {
                 rules.binding() == Binding.BY_CLAIM ? Optional.of(ec2.agentPort()) : Optional.empty(),
                 true,
                 Optional.of(ec2.endpoint().toString()));
-        PoolOverrides poolOverrides = new PoolOverrides() {
-            @Override
-            public synchronized Optional<String> own(String pool) {
-                return Optional.ofNullable(chosen.get(pool));
-            }
-
-            @Override
-            public List<String> others(String pool) {
-                return told;
-            }
-
-            @Override
-            public synchronized void keep(String pool, String text) {
-                chosen.put(pool, text);
-            }
-        };
         ManagedPools pools = ManagedPools.still(
                 List.of(new ManagedPools.Site(rules, "rstudio", "t3.large", new Ec2Engine(rental, time))),
                 key,

@@ -48,6 +48,8 @@ import org.carrel.http.Feed;
 import org.carrel.http.Header;
 import org.carrel.http.Request;
 import org.carrel.http.RequestHead;
+import org.carrel.placement.GrantStore;
+import org.carrel.port.Accounts;
 import org.carrel.port.Audit;
 import org.carrel.port.AuditLine;
 import org.carrel.port.AuditQuery;
@@ -59,6 +61,7 @@ import org.carrel.port.Invites;
 import org.carrel.port.Members;
 import org.carrel.port.Node;
 import org.carrel.port.PublishRefusal;
+import org.carrel.port.QuotaGrants;
 import org.carrel.port.Replicas;
 import org.carrel.port.ServiceLauncher;
 import org.carrel.port.Troubles;
@@ -72,6 +75,7 @@ import org.carrel.support.FakePools;
 import org.carrel.support.FakePublishing;
 import org.carrel.support.RegisteredUsers;
 import org.carrel.support.SampleUsage;
+import org.carrel.support.Stores;
 import org.carrel.support.TestRequest;
 
 /// The API over a node in memory, with small fakes of what signing in gives.
@@ -81,6 +85,8 @@ public final class ApiHouse implements TokenDesk, Passwords, ConfirmationDesk, C
 
     public final FakeAgent agent = FakeAgent.withApps();
     public final Api api;
+    final QuotaGrants grants = new GrantStore(Stores.map(GrantStore.TYPE), Accounts.BY_NAME);
+
     final List<Audit.Entry> audited = new CopyOnWriteArrayList<>();
     /// by machine; one that isn't here doesn't tell its own
     final Map<String, List<AuditLine>> auditLogs = new ConcurrentHashMap<>(Map.of(
@@ -148,6 +154,7 @@ public final class ApiHouse implements TokenDesk, Passwords, ConfirmationDesk, C
                                                 Map.of(Use.USED, each.getValue().toMillis()), Drawn.NOTHING, 0, 0)))
                                 .toList(),
                         Set.of()),
+                grants,
                 new Prices(50_000, 20_000),
                 () -> addresses,
                 kind -> ProxyRules.PLAIN,

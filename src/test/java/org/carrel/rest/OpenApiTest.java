@@ -116,8 +116,7 @@ class OpenApiTest {
                 0,
                 Instant.now().plusSeconds(3600),
                 "root");
-        house.metadata = house.metadata.with(grant.change());
-        house.agent.remembers(house.metadata);
+        house.grants.add(grant);
         List<Route> routes = house.api.routes().stream()
                 .sorted((a, b) ->
                         Boolean.compare(a.method().equals("DELETE"), b.method().equals("DELETE")))

@@ -1,7 +1,5 @@
 package org.carrel.support;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -39,12 +37,7 @@ public final class CourseHouse {
 
     public CourseHouse(AppCatalog catalog) {
         this.catalog = catalog;
-        CourseStore book;
-        try {
-            book = new CourseStore(Stores.inMemory(clock).map(CourseStore.TYPE));
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
+        CourseStore book = new CourseStore(Stores.map(CourseStore.TYPE));
         courses = new Courses(
                 book,
                 catalog,

@@ -1,5 +1,7 @@
 package org.carrel.support;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -8,6 +10,8 @@ import org.carrel.store.Batch;
 import org.carrel.store.Change;
 import org.carrel.store.Cursor;
 import org.carrel.store.Disk;
+import org.carrel.store.RecordType;
+import org.carrel.store.ReplicatedMap;
 import org.carrel.store.ReplicatedStore;
 
 /// Replicated stores in one process. They exchange records only when a test says so, and are partitioned otherwise.
@@ -19,6 +23,15 @@ public final class Stores {
 
     public static ReplicatedStore inMemory(InstantSource clock) {
         return on(new MemoryDisk(), clock);
+    }
+
+    /// One map in a store of its own.
+    public static <V> ReplicatedMap<V> map(RecordType<V> type) {
+        try {
+            return inMemory(InstantSource.system()).map(type);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
     }
 
     /// Each call is a new start of the node.

@@ -2,26 +2,19 @@ package org.carrel.domain.quota;
 
 import static org.carrel.domain.Require.require;
 
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
-import org.carrel.domain.node.Metadata;
 import org.carrel.domain.user.UserId;
 
-/// More than the rules allow, for one user and for a time. A machine remembers it, and all hear of it.
+/// A temporary quota increase for one user.
 /// @param id       1 to 16 of `a-z 0-9`
-/// @param time     more in each calendar week, 0 to 60 days
-/// @param sessions more at once, 0 to 1000
-/// @param until    then it is over
-/// @param by       who gave it
+/// @param time     additional session time in each calendar week, 0 to 60 days
+/// @param sessions additional concurrent sessions, 0 to 1000
+/// @param until    when the increase expires
+/// @param by       the administrator's name
 public record Grant(String id, UserId user, Duration time, int sessions, Instant until, String by) {
     public static final Duration TIME_MOST = Duration.ofDays(60);
     public static final int SESSIONS_MOST = 1000;
-    private static final String KEY = "grant.";
 
     public Grant {
         require(id.matches("[a-z0-9]{1,16}"), "invalid grant ID: " + id);
@@ -34,46 +27,11 @@ public record Grant(String id, UserId user, Duration time, int sessions, Instant
         require(time.isPositive() || sessions > 0, "a quota increase must add session time, sessions, or both");
     }
 
-    /// What is to be remembered.
-    public Metadata.Change change() {
-        return Metadata.Change.set(
-                key(id), String.join(" ", user.value(), time.toString(), "" + sessions, "" + until, by));
-    }
-
-    public static String key(String id) {
-        return KEY + id;
-    }
-
-    public static boolean isKey(String key) {
-        return key.startsWith(KEY);
+    public Grant forUser(UserId name) {
+        return new Grant(id, name, time, sessions, until, by);
     }
 
     public boolean holds(Instant now) {
         return now.isBefore(until);
-    }
-
-    /// Those that machines remember, over or not; what isn't one is passed over.
-    public static List<Grant> in(Stream<Metadata> remembered) {
-        return remembered
-                .flatMap(metadata -> metadata.entries().entrySet().stream())
-                .flatMap(entry -> read(entry).stream())
-                .distinct()
-                .toList();
-    }
-
-    private static Optional<Grant> read(Map.Entry<String, String> entry) {
-        String[] words = entry.getValue().split(" ");
-        if (!isKey(entry.getKey()) || words.length != 5) return Optional.empty();
-        try {
-            return Optional.of(new Grant(
-                    entry.getKey().substring(KEY.length()),
-                    new UserId(words[0]),
-                    Duration.parse(words[1]),
-                    Integer.parseInt(words[2]),
-                    Instant.parse(words[3]),
-                    words[4]));
-        } catch (IllegalArgumentException | DateTimeException notOurs) {
-            return Optional.empty();
-        }
     }
 }

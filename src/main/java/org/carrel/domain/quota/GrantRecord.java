@@ -1,0 +1,22 @@
+package org.carrel.domain.quota;
+
+import java.util.Comparator;
+import org.carrel.domain.user.AccountId;
+
+/// A [Grant] in the replicated store. A grant is never changed, only revoked.
+/// @param account who has the increase, whatever happens to the name in `grant`
+/// @param revoked is final
+public record GrantRecord(Grant grant, AccountId account, boolean revoked) {
+    public GrantRecord revoke() {
+        return new GrantRecord(grant, account, true);
+    }
+
+    /// The copies can differ if two nodes imported the grant from an earlier version and found different accounts.
+    public GrantRecord merged(GrantRecord other) {
+        int order = Comparator.comparing(GrantRecord::account)
+                .thenComparing(it -> it.grant().toString())
+                .compare(this, other);
+        GrantRecord first = order <= 0 ? this : other;
+        return new GrantRecord(first.grant, first.account, revoked || other.revoked);
+    }
+}
