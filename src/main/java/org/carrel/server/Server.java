@@ -567,9 +567,9 @@ public final class Server implements AutoCloseable {
         OpsHandler ops = new OpsHandler(
                 metrics,
                 List.of(
-                        new OpsHandler.Check("disk", settingsMapping::diskWarning),
+                        new OpsHandler.Check("disk", settingsMapping::diskWarning, true),
                         new OpsHandler.Check(
-                                "settings", () -> catalogue.lastProblem().map(SettingsReport::pretty))));
+                                "settings", () -> catalogue.lastProblem().map(SettingsReport::pretty), false)));
         return new PortalPages(new PortalPages.Parts(
                 starts,
                 cluster.sessions,

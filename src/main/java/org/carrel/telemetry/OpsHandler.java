@@ -19,11 +19,11 @@ import org.carrel.http.Routes.Row;
 
 /// `/metrics`, `/health/live` and `/health/ready`, for machines.
 ///
-/// A node that can answer `/health/ready` serves the portal, so it is always ready. Problems are reported as warnings
-/// instead: they often affect all nodes at once, and a load balancer would then have no node left.
+/// A problem makes the node unready only if it is this node's own, such as a full disk. A mistake in the settings is a
+/// warning: it usually reaches all nodes at once, and a load balancer would then have no node left.
 ///
-/// Anyone may read the status. Metrics and warnings require a request from this machine, or the scope `metrics` or
-/// `admin`.
+/// Anyone may read the status. Metrics and the details of problems require a request from this machine, or the
+/// scope `metrics` or `admin`.
 public final class OpsHandler implements RoutedHandler {
     private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -36,8 +36,9 @@ public final class OpsHandler implements RoutedHandler {
                     new Row(Routes.READ, "/health/ready", AccessRule.ANYONE, request -> ready(mayRead(request)))),
             (_, denial) -> refuse(denial));
 
-    /// @param warning a message while there is a problem
-    public record Check(String name, Supplier<Optional<String>> warning) {}
+    /// @param problem  a message while there is a problem
+    /// @param required whether the problem makes the node unready; otherwise it is a warning
+    public record Check(String name, Supplier<Optional<String>> problem, boolean required) {}
 
     public OpsHandler(Metrics metrics, List<Check> checks) {
         this.metrics = metrics;
@@ -71,17 +72,21 @@ public final class OpsHandler implements RoutedHandler {
     }
 
     private Answer.Whole ready(boolean detailed) {
+        Map<String, String> obstacles = new LinkedHashMap<>();
         Map<String, String> warnings = new LinkedHashMap<>();
-        if (detailed) for (Check check : checks) warning(check).ifPresent(it -> warnings.put(check.name(), it));
+        for (Check check : checks)
+            problem(check).ifPresent(it -> (check.required() ? obstacles : warnings).put(check.name(), it));
         Map<String, Object> body = new LinkedHashMap<>();
-        body.put("ready", true);
-        if (!warnings.isEmpty()) body.put("warnings", warnings);
-        return Answer.json(200, Json.bytes(body));
+        body.put("ready", obstacles.isEmpty());
+        if (detailed && !obstacles.isEmpty()) body.put("notReady", obstacles);
+        if (detailed && !warnings.isEmpty()) body.put("warnings", warnings);
+        Answer.Whole answer = Answer.json(obstacles.isEmpty() ? 200 : 503, Json.bytes(body));
+        return obstacles.isEmpty() ? answer : answer.with("Retry-After", "5");
     }
 
-    private static Optional<String> warning(Check check) {
+    private static Optional<String> problem(Check check) {
         try {
-            return check.warning().get();
+            return check.problem().get();
         } catch (RuntimeException broken) {
             return Optional.of("the health check could not be run: " + broken);
         }

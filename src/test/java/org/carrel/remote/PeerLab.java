@@ -14,6 +14,7 @@ import org.carrel.auth.Auth;
 import org.carrel.auth.Enrolments;
 import org.carrel.auth.ProxyClaims;
 import org.carrel.auth.UserDirectory;
+import org.carrel.domain.machine.NodeId;
 import org.carrel.door.Door;
 import org.carrel.door.DoorLimits;
 import org.carrel.door.Lab;
@@ -40,6 +41,8 @@ public final class PeerLab extends Lab {
     private final Map<Trust, ReplicatedStore> stores = new HashMap<>();
     private final Map<Trust, LegacyBridge> bridges = new HashMap<>();
 
+    private final Map<NodeId, MemoryDisk> disks = new HashMap<>();
+
     public PeerLab(Path directory) throws IOException {
         super(directory);
     }
@@ -54,7 +57,10 @@ public final class PeerLab extends Lab {
         return stores.computeIfAbsent(
                 trust,
                 _ -> keep(new ReplicatedStore(
-                        new MemoryDisk(), InstantSource.system(), trust.node().value(), replicationTimeout)));
+                        disks.computeIfAbsent(trust.node(), _ -> new MemoryDisk()),
+                        InstantSource.system(),
+                        trust.node().value(),
+                        replicationTimeout)));
     }
 
     /// What the node answers to earlier versions; always the same one.

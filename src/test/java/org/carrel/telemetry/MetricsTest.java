@@ -35,7 +35,7 @@ class MetricsTest {
     private final Metrics metrics = new Metrics(agent);
     private final CountingStarts starts = new CountingStarts(agent, metrics);
     private final AtomicReference<Optional<String>> obstacle = new AtomicReference<>(Optional.empty());
-    private final OpsHandler ops = new OpsHandler(metrics, List.of(new Check("agent", obstacle::get)));
+    private final OpsHandler ops = new OpsHandler(metrics, List.of(new Check("agent", obstacle::get, true)));
 
     @AfterEach
     void close() throws Exception {
@@ -116,24 +116,38 @@ class MetricsTest {
     }
 
     @Test
-    void live_is_always_200_and_a_problem_is_a_warning_that_leaves_the_node_ready() throws Exception {
+    void live_is_always_200_and_ready_says_what_is_not() throws Exception {
         TestRequest ready = TestRequest.get("/health/ready");
         assertThat(status(ready)).isEqualTo(200);
         obstacle.set(Optional.of("adopting 3 sessions in /var/lib/carrel"));
         assertThat(status(TestRequest.get("/health/live"))).isEqualTo(200);
-        assertThat(status(ready)).isEqualTo(200);
-        assertThat(body(ready)).contains("\"warnings\":{\"agent\":\"adopting 3 sessions");
-        assertThat(body(ready.from(far()))).isEqualTo("{\"ready\":true}");
+        assertThat(status(ready)).isEqualTo(503);
+        assertThat(body(ready)).contains("\"notReady\":{\"agent\":\"adopting 3 sessions");
+        assertThat(body(ready.from(far()))).isEqualTo("{\"ready\":false}");
     }
 
     @Test
-    void a_check_that_fails_is_a_warning() throws Exception {
-        OpsHandler broken = new OpsHandler(metrics, List.of(new Check("disk", () -> {
-            throw new IllegalStateException("boom");
-        })));
+    void a_check_that_breaks_does_not_hold() throws Exception {
+        OpsHandler broken = new OpsHandler(
+                metrics,
+                List.of(new Check(
+                        "disk",
+                        () -> {
+                            throw new IllegalStateException("boom");
+                        },
+                        true)));
         Answer.Whole ready = (Answer.Whole) broken.answer(TestRequest.get("/health/ready"));
-        assertThat(ready.status()).isEqualTo(200);
+        assertThat(ready.status()).isEqualTo(503);
         assertThat(ready.body()).asString().contains("boom");
+    }
+
+    @Test
+    void a_mistake_in_the_settings_is_a_warning_that_leaves_the_node_ready() throws Exception {
+        OpsHandler mistaken =
+                new OpsHandler(metrics, List.of(new Check("settings", () -> Optional.of("a typo"), false)));
+        Answer.Whole ready = (Answer.Whole) mistaken.answer(TestRequest.get("/health/ready"));
+        assertThat(ready.status()).isEqualTo(200);
+        assertThat(ready.body()).asString().isEqualTo("{\"ready\":true,\"warnings\":{\"settings\":\"a typo\"}}");
     }
 
     @Test
