@@ -1,2 +1,2 @@
-/// What all users are told; `NoticeBoard` holds it.
+/// The notices that all users see. Start at `NoticeBoard`.
 package org.carrel.notice;

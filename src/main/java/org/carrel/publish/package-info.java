@@ -1,4 +1,4 @@
-/// Apps that users publish. What is said of them lies in `PublishedAppStore` on every node, and is changed by
-/// `PublishedApps`; `PublishedCatalog` offers them. A bundle goes from `ArchiveStore` through `Builds` to a release,
-/// which `ReleaseKeeper` brings to every machine; `Deployments` follows it. What R and Python need is in `build/`.
+/// Apps that users publish. `PublishedAppStore` holds their records on every node, `PublishedApps` changes them, and
+/// `PublishedCatalog` offers them. A bundle goes from `ArchiveStore` through `Builds` to a release, which
+/// `ReleaseKeeper` copies to every node; `Deployments` tracks the progress. `build/` contains what R and Python need.
 package org.carrel.publish;

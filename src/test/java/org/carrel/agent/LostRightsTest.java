@@ -168,6 +168,15 @@ class LostRightsTest {
     }
 
     @Test
+    void a_session_records_its_published_app() throws Exception {
+        publishFor(ADA, BEN);
+        assertThat(bench.granted(agent, "ben", "desk").publishedApp()).contains("guid");
+        assertThat(now().publishedApp())
+                .as("started before the address was a published app's")
+                .isEmpty();
+    }
+
+    @Test
     void a_guests_namesake_does_not_inherit_the_share() throws Exception {
         agent.close();
         bench.users.replace("ben");

@@ -68,7 +68,9 @@ class SessionHistoryTest {
                         new SessionState.Ended(how, now),
                         Sharing.NONE,
                         Selection.parse("size=large"),
-                        List.of()));
+                        List.of(),
+                        Optional.empty(),
+                        Optional.of("guid")));
         views.publish(new View(++version, Map.copyOf(present), Map.of(), List.of()));
         return session;
     }
@@ -104,6 +106,19 @@ class SessionHistoryTest {
             assertThat(history.find(ALL)).hasSize(1);
             now = now.plus(SessionHistory.KEPT).plusSeconds(1);
             assertThat(history.find(ALL)).isEmpty();
+        }
+    }
+
+    @Test
+    void an_entry_remembers_its_published_app() throws Exception {
+        try (SessionHistory history = history()) {
+            end("a", new UserId("ada"), new End.Stopped("ada"));
+            Await.until("it is recorded", () -> !history.find(ALL).isEmpty());
+        }
+        present.clear();
+        views.publish(new View(++version, Map.of(), Map.of(), List.of()));
+        try (SessionHistory history = history()) {
+            assertThat(history.find(ALL).getFirst().publishedApp()).contains("guid");
         }
     }
 

@@ -35,6 +35,7 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
+import org.carrel.domain.sharing.Sharing;
 import org.carrel.domain.user.UserId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,7 +53,12 @@ class PlaceWordsTest {
             new Resources(500, 1 << 30),
             N2,
             Instant.parse("2026-11-22T10:00:00Z"),
-            new SessionState.Reserved(Instant.parse("2026-11-22T10:01:00Z"), 2));
+            new SessionState.Reserved(Instant.parse("2026-11-22T10:01:00Z"), 2),
+            Sharing.NONE,
+            Selection.NONE,
+            List.of(),
+            Optional.empty(),
+            Optional.of("guid"));
 
     private static final List<Limit> LIMITS = List.of(
             new Limit(new LimitScope.OfUser(KEY.owner()), 2),
