@@ -1,4 +1,5 @@
 package org.carrel.auth;
+import org.carrel.domain.access.AccessPolicy;
 
 import java.util.List;
 import java.util.Optional;
@@ -111,7 +112,7 @@ public final class SignedIdentities implements Identities, ClientLogins, SignedT
 
     private Identity identityOf(String token, Origin origin) {
         return byToken(token)
-                .<Identity>map(login -> !login.principal().may(Scope.USE) && !origin.equals(Origin.PORTAL)
+                .<Identity>map(login -> !AccessPolicy.opensSessions(login.principal()) && !origin.equals(Origin.PORTAL)
                         ? Identity.Refused.WITHOUT_USE
                         : new Identity.Known(login.principal(), Proof.TOKEN, login.standing()))
                 .orElseGet(() -> new Identity.Refused(401, "the token is unknown, revoked or expired"));

@@ -410,7 +410,9 @@ public final class Server implements AutoCloseable {
     private UserStatus statusOf(UserId name) {
         Optional<Account> account = users.find(name);
         if (account.isPresent()) return new UserStatus.Active(account.get().groups());
-        return register.user(name).isPresent() ? new UserStatus.Disabled() : new UserStatus.Unknown();
+        // The user may be in the users file of other nodes only.
+boolean isRegistered = register.user(name).isPresent() && !register.historyOf(name).belongsToUsersFile();
+return isRegistered ? new UserStatus.Disabled() : new UserStatus.Unknown();
     }
 
     /// of the moment
