@@ -385,7 +385,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
             return;
         }
         keepReading(true);
-        ListenerTls.finishOutput(channel).addListener(done -> since = loop.now);
+        ListenerTls.finishOutput(channel).addListener(done -> since = loop.exactNow());
     }
 
     @Override

@@ -44,6 +44,13 @@ final class Loop {
         this.far = parts.trust.map(trust -> new RemoteConnections(executor, transport.tcp(), trust));
     }
 
+    /// Updates `now`, for a timeout that is too short to start at the last tick. On an overloaded machine, that tick
+    /// can be seconds ago.
+    long exactNow() {
+        now = System.nanoTime();
+        return now;
+    }
+
     /// Connections to sessions on other nodes. Whoever has leave to carry traffic there got it by the same key.
     RemoteConnections far() {
         return far.orElseThrow(() -> new IllegalStateException(

@@ -138,7 +138,7 @@ final class MultiplexedConnection extends ChannelDuplexHandler
     /// Closing with unread bytes, and clients go on sending about windows, would destroy the answers on their way.
     private void linger() {
         lingering = true;
-        lastRead = loop.now;
+        lastRead = loop.exactNow();
         idleSince = loop.now;
         ListenerTls.finishOutput(channel);
     }

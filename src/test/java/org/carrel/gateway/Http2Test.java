@@ -515,6 +515,21 @@ class Http2Test {
         assertThat(client.readToEnd().why()).isEqualTo(ENHANCE_YOUR_CALM);
     }
 
+    /// Closing a socket that still receives data resets the connection, which can destroy the GOAWAY on its way.
+    @Test
+    @Tag("slow")
+    void a_failed_connection_lingers_although_the_event_loop_was_stalled_before() throws Exception {
+        connect();
+        stage.stallEventLoopOnce(Duration.ofMillis(2_200)); // longer than the gateway lingers
+        client.cork();
+        get("/held");
+        client.frame(Http2FrameTypes.RST_STREAM, 0, 99, new byte[4]);
+        assertThat(client.readToEnd().why()).isEqualTo(PROTOCOL_ERROR);
+        // A closed socket would respond to the first of these frames with a reset, and the next write would fail.
+        for (int i = 0; i < 2_000; i++) client.frame(Http2FrameTypes.DATA, 0, 1, new byte[4_096]);
+        assertThat(stage.gateway().connections()).isOne();
+    }
+
     @Test
     void a_few_bytes_that_unpack_to_a_large_head_end_the_connection() throws Exception {
         connect();

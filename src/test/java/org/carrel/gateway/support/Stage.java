@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
@@ -92,6 +93,7 @@ public final class Stage implements AutoCloseable {
     private final Map<SessionId, Session> copies = new ConcurrentHashMap<>();
     private volatile ServiceAddresses services = ServiceAddresses.NONE;
     private volatile Admission gate = this::admit;
+    private final AtomicLong stallNanos = new AtomicLong();
     private volatile Admission doorGate = this::admitted;
     private volatile Handler portal =
             request -> Answer.text(200, "portal " + request.head().path() + "\n");
@@ -207,6 +209,11 @@ public final class Stage implements AutoCloseable {
         return this;
     }
 
+    /// Blocks the event loop during the next request, as an overloaded machine would.
+    public void stallEventLoopOnce(Duration duration) {
+        stallNanos.set(duration.toNanos());
+    }
+
     /// @param around what asks its own gate
     public Stage gatedBy(UnaryOperator<Admission> around) {
         gate = around.apply(this::admit);
@@ -288,6 +295,8 @@ public final class Stage implements AutoCloseable {
     private final class Cookies implements Identities {
         @Override
         public Identity identify(RequestHead head, Origin origin) {
+            long end = System.nanoTime() + stallNanos.getAndSet(0);
+            while (end - System.nanoTime() > 0) LockSupport.parkNanos(end - System.nanoTime());
             return Stage.this.identify(head, origin);
         }
 
