@@ -1,0 +1,142 @@
+package org.carrel.simulate.state;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.carrel.auth.Auth;
+import org.carrel.auth.Enrolments;
+import org.carrel.auth.ProxyClaims;
+import org.carrel.auth.invitation.UserInvitations;
+import org.carrel.auth.register.NamesElsewhere;
+import org.carrel.auth.register.UserDesk;
+import org.carrel.auth.register.UserRegister;
+import org.carrel.course.CourseStore;
+import org.carrel.domain.machine.NodeId;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.port.Audit;
+import org.carrel.publish.PublishedAppAccess;
+import org.carrel.simulate.state.Model.Carrier;
+import org.carrel.simulate.state.Model.Event;
+import org.carrel.store.Batch;
+import org.carrel.store.Change;
+import org.carrel.store.Cursor;
+import org.carrel.store.ReplicatedStore;
+import org.carrel.support.MemoryDisk;
+
+/// One machine with Carrel's real stores on a disk in memory, and the model's record of what the machine has received.
+final class Node {
+    private static final NodeId FOLLOWER = new NodeId("0000000000000001");
+
+    final NodeName name;
+    final boolean isGateway;
+    final InstantSource clock;
+    /// Nodes reach each other if they are on the same side.
+    int side;
+    Duration skew = Duration.ZERO;
+    /// The numbers of the events in memory.
+    BitSet received = new BitSet();
+
+    String run;
+    ReplicatedStore store;
+    UserRegister register;
+    UserDesk users;
+    Auth auth;
+    UserInvitations invitations;
+    PublishedAppAccess apps;
+    CourseStore courses;
+    /// How far this node has followed each other node.
+    final Map<Node, Cursor> cursors = new HashMap<>();
+
+    private final Path keyDirectory;
+    private MemoryDisk disk;
+    private BitSet saved;
+    private boolean isFull;
+
+    /// A state directory, as a crash leaves it or a backup contains it.
+    record Image(MemoryDisk disk, BitSet events) {
+        static final Image EMPTY = new Image(new MemoryDisk(), new BitSet());
+    }
+
+    interface Action {
+        void run() throws IOException, InterruptedException;
+    }
+
+    Node(NodeName name, boolean isGateway, InstantSource trueTime, Path keyDirectory) {
+        this.name = name;
+        this.isGateway = isGateway;
+        this.clock = () -> trueTime.instant().plus(skew);
+        this.keyDirectory = keyDirectory;
+    }
+
+    void start(Image image, String run) throws IOException {
+        this.run = run;
+        disk = image.disk.copy();
+        disk.setFull(isFull);
+        saved = (BitSet) image.events.clone();
+        received = (BitSet) saved.clone();
+        cursors.clear();
+        store = new ReplicatedStore(disk, clock, run, Duration.ZERO);
+        // A closed store starts no thread to retry failed writes. `setFull` retries them instead.
+        store.close();
+        store.joinCluster(() -> isGateway);
+        register = new UserRegister(store, clock);
+        users = new UserDesk(register, _ -> Optional.empty(), NamesElsewhere.NONE, Set.of());
+        auth = Auth.open(
+                keyDirectory,
+                store,
+                register,
+                Optional.of(new byte[32]),
+                register,
+                List.of(),
+                Enrolments.NONE,
+                ProxyClaims.NONE,
+                clock,
+                Audit.NONE);
+        invitations = new UserInvitations(auth.signer(), users, auth.groupInvitations(), clock);
+        apps = new PublishedAppAccess(store, register);
+        courses = new CourseStore(store.map(CourseStore.TYPE));
+    }
+
+    Image image() {
+        return new Image(disk.copy(), (BitSet) (isFull ? saved : received).clone());
+    }
+
+    boolean isFull() {
+        return isFull;
+    }
+
+    void setFull(boolean full) {
+        if (!isFull) saved = (BitSet) received.clone();
+        isFull = full;
+        disk.setFull(full);
+        store.save();
+    }
+
+    boolean has(Event event) {
+        return received.get(event.number());
+    }
+
+    Batch<Change> changes(boolean toGateway, Cursor after) throws InterruptedException {
+        return store.changesFor(FOLLOWER, toGateway, after, Duration.ZERO);
+    }
+
+    /// Runs an action that changes at most one record, and returns that record.
+    Optional<Carrier> changedBy(Action action) throws IOException, InterruptedException {
+        Cursor before =
+                store.changedKeys(List.of(), Cursor.START, 1, Duration.ZERO).next();
+        action.run();
+        return changes(true, before).changes().stream().findFirst().map(it -> new Carrier(it.type(), it.key()));
+    }
+
+    @Override
+    public String toString() {
+        return name.value();
+    }
+}
