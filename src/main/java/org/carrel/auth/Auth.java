@@ -65,8 +65,8 @@ public final class Auth {
         visitors = new VisitorCookie(signer, clock);
         signIn = new SignIn(ways, enrolments, new LoginThrottle(clock), userDirectory, audit);
         FrameCookie framed = new FrameCookie(signer, clock);
-        identities =
-                new SignedIdentities(userDirectory, tokens, portal, origins, visitors, framed, revocations, proxies);
+        identities = new SignedIdentities(
+                userDirectory, accounts, tokens, portal, origins, visitors, framed, revocations, proxies);
         proxySignIn = new ProxySignIn(proxies, signIn, identities, portal, revocations);
         csrf = new Csrf(signer, identities);
         confirmations = new Confirmations(signer, identities, clock);

@@ -1,11 +1,13 @@
 package org.carrel.auth;
-import org.carrel.domain.access.AccessPolicy;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.carrel.auth.AuthCookies.Found;
+import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
@@ -14,6 +16,7 @@ import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.Visitor;
 import org.carrel.http.Request.Proof;
 import org.carrel.http.RequestHead;
+import org.carrel.port.Accounts;
 import org.carrel.port.ClientLogins;
 import org.carrel.port.Identities;
 import org.carrel.port.SignedTokens;
@@ -29,6 +32,7 @@ public final class SignedIdentities implements Identities, ClientLogins, SignedT
     private static final Pattern SCHEME = Pattern.compile("(?i)^(Bearer|Key) +");
 
     private final UserDirectory userDirectory;
+    private final Accounts accounts;
     private final Tokens tokens;
     private final PortalCookie portal;
     private final OriginCookie origins;
@@ -39,6 +43,7 @@ public final class SignedIdentities implements Identities, ClientLogins, SignedT
 
     SignedIdentities(
             UserDirectory userDirectory,
+            Accounts accounts,
             Tokens tokens,
             PortalCookie portal,
             OriginCookie origins,
@@ -47,6 +52,7 @@ public final class SignedIdentities implements Identities, ClientLogins, SignedT
             Revocations revocations,
             ProxyClaims proxies) {
         this.userDirectory = userDirectory;
+        this.accounts = accounts;
         this.tokens = tokens;
         this.portal = portal;
         this.origins = origins;
@@ -141,10 +147,13 @@ public final class SignedIdentities implements Identities, ClientLogins, SignedT
     }
 
     @Override
-    public Optional<Login> byCertificate(UserId named) {
-        return userDirectory.find(named).map(account -> {
+    public Optional<Login> byCertificate(UserId named, Instant issued) {
+        BooleanSupplier isOwn = () -> accounts.owns(named, accounts.idAt(named, issued));
+        return userDirectory.find(named).filter(_ -> isOwn.getAsBoolean()).map(account -> {
             Principal principal = account.principal(Set.of(Scope.USE));
-            return new Login(principal, Standing.of("certificate " + named, "", () -> stillMay(principal)));
+            return new Login(
+                    principal,
+                    Standing.of("certificate " + named, "", () -> isOwn.getAsBoolean() && stillMay(principal)));
         });
     }
 

@@ -95,13 +95,13 @@ final class Login extends ChannelInboundHandlerAdapter {
             refuse(context, Ended.HANDSHAKE);
             return;
         }
-        Optional<ClientLogins.Login> login = named(context.channel()).flatMap(clientLogins::byCertificate);
+        Optional<ClientLogins.Login> login = byCertificate(context.channel());
         if (login.isPresent() && front.admits(login.get().principal())) enter(context, login.get(), false);
         else context.writeAndFlush(Qap.loginGreeting());
     }
 
-    /// Whom a certificate names that was checked in the handshake.
-    private static Optional<UserId> named(Channel channel) {
+    /// The user whom the certificate names. The handshake has already verified the certificate.
+    private Optional<ClientLogins.Login> byCertificate(Channel channel) {
         try {
             X509Certificate shown = (X509Certificate) channel.pipeline()
                     .get(SslHandler.class)
@@ -114,7 +114,9 @@ final class Login extends ChannelInboundHandlerAdapter {
                             .map(Rdn::getValue)
                             .filter(value -> value instanceof String name && UserId.isWellFormed(name))
                             .map(name -> new UserId(name.toString()))
-                            .findFirst();
+                            .findFirst()
+                            .flatMap(name -> clientLogins.byCertificate(
+                                    name, shown.getNotBefore().toInstant()));
         } catch (SSLPeerUnverifiedException | InvalidNameException none) {
             return Optional.empty();
         }

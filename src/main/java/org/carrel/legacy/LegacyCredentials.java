@@ -62,7 +62,7 @@ public final class LegacyCredentials implements LegacyState, LegacyCall<LegacyCu
     private final ReplicatedMap<Serials> invitations;
     private final Accounts accounts;
     private final InstantSource clock;
-    private volatile long checkedAccountsVersion = -1;
+    private long checkedAccountsVersion = -1;
 
     public record Response(
             String nodeId,
@@ -113,6 +113,7 @@ public final class LegacyCredentials implements LegacyState, LegacyCall<LegacyCu
         this.invitations = auth.groupInvitations().records();
         this.accounts = accounts;
         this.clock = clock;
+        if (tokens.records().all().values().stream().anyMatch(it -> it.account().isEmpty())) watchAccounts();
     }
 
     @Override
@@ -132,6 +133,11 @@ public final class LegacyCredentials implements LegacyState, LegacyCall<LegacyCu
         try {
             TokensFile content = Json.readAnswer(StateFile.read(file), TokensFile.class);
             mergeTokens(Objects.requireNonNullElse(content.revoked(), List.of()), true);
+            accounts.noteUsed(content.tokens().stream()
+                    .map(Token::user)
+                    .filter(UserId::isWellFormed)
+                    .map(UserId::new)
+                    .toList());
             mergeTokens(content.tokens(), false);
         } catch (IOException | RuntimeException damaged) {
             throw new IOException(
@@ -181,6 +187,7 @@ public final class LegacyCredentials implements LegacyState, LegacyCall<LegacyCu
                 log.warn("ignored an invalid token record of an earlier version cause=\"{}\"", invalid.getMessage());
             }
         tokens.records().merge(records);
+        if (!records.isEmpty()) watchAccounts();
     }
 
     private void mergeSignOuts(Map<String, Instant> ended) {
@@ -218,9 +225,7 @@ public final class LegacyCredentials implements LegacyState, LegacyCall<LegacyCu
 
     @Override
     public Response answer(Caller caller, LegacyCursor question) throws InterruptedException {
-        if (checkedAccountsVersion < 0)
-            accounts.onChange(() -> Thread.ofVirtual().start(this::revokeOrphanedTokens));
-        revokeOrphanedTokens();
+        watchAccounts();
         Batch<ReplicatedStore.Key> batch = store.changedKeys(
                 List.of(tokens.records(), signOuts.signOuts(), signOuts.userSignOuts(), signOuts.cutoff(), invitations),
                 question.cursor(),
@@ -248,7 +253,14 @@ public final class LegacyCredentials implements LegacyState, LegacyCall<LegacyCu
                 caller.me().value(), batch.next().run(), batch.next().position(), facts, ended, cutoff, changedTokens);
     }
 
-    /// Earlier versions look a token's owner up by name, so they would let it act as the name's next user.
+    /// A token of a removed account needs an explicit revocation in two cases. Earlier nodes look every token's
+    /// owner up by name, and the tokens that they created have only a name.
+    private synchronized void watchAccounts() {
+        if (checkedAccountsVersion < 0)
+            accounts.onChange(() -> Thread.ofVirtual().start(this::revokeOrphanedTokens));
+        revokeOrphanedTokens();
+    }
+
     private synchronized void revokeOrphanedTokens() {
         long version = accounts.version();
         if (version == checkedAccountsVersion) return;

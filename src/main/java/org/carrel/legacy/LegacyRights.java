@@ -20,8 +20,6 @@ final class LegacyRights {
     private static final String WRITER = "legacy";
     /// A counter is this multiple of the revision, plus 1 if revoked, or plus 2 if this version lifted the revocation.
     private static final int COUNTERS_PER_REVISION = 4;
-    /// Leaves room for this version's changes between two revisions of a value.
-    private static final int VALUES_PER_REVISION = 1_000;
 
     private LegacyRights() {}
 
@@ -45,10 +43,11 @@ final class LegacyRights {
         return known.merged(new Rights(members, others));
     }
 
+    /// The value replaces this node's value, and on other nodes every value with a lower revision.
     /// @param value must have the same `hashCode` on every node, as strings and records of strings do
     static <T> Latest<T> imported(Latest<T> known, long revision, T value) {
         // Two earlier nodes can give different values the same revision.
-        return known.merged(new Latest<>(VALUES_PER_REVISION * revision, WRITER + value.hashCode(), value));
+        return known.setAbove(revision - 1, value, WRITER + value.hashCode());
     }
 
     /// The number of changes that this version has made.
@@ -65,9 +64,5 @@ final class LegacyRights {
         return rights.members().values().stream()
                 .mapToLong(LegacyRights::changes)
                 .sum();
-    }
-
-    static long changes(Latest<?> value) {
-        return value.revision() % VALUES_PER_REVISION;
     }
 }

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.carrel.auth.register.NewAccountIds;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.ProviderId;
@@ -50,6 +51,14 @@ public record LegacyUser(
             @Nullable String passwordHash) {
         AdministeredPart at(long other) {
             return new AdministeredPart(other, state, groups, passwordHash);
+        }
+
+        private long differencesFrom(AdministeredPart other) {
+            return (state.equals(other.state) ? 0 : 1)
+                    + (Objects.equals(passwordHash, other.passwordHash) ? 0 : 1)
+                    + Stream.concat(groups.stream(), other.groups.stream())
+                            .filter(group -> groups.contains(group) != other.groups.contains(group))
+                            .count();
         }
     }
 
@@ -105,9 +114,7 @@ public record LegacyUser(
                 imported(known.memberships(), at, Set.copyOf(part.groups), Set.copyOf(previous.groups)),
                 imported(known.allowed(), at, part.out == null, previous.out != null),
                 part.out == null ? known.reason() : imported(known.reason(), at, part.out),
-                part.refreshToken == null && known.refreshToken().isEmpty()
-                        ? known.sealedToken()
-                        : imported(known.sealedToken(), at, Objects.requireNonNullElse(part.refreshToken, "")),
+                imported(known.sealedToken(), at, Objects.requireNonNullElse(part.refreshToken, "")),
                 0);
         ProvidedPart result = exported(next);
         return new Provided(
@@ -125,10 +132,18 @@ public record LegacyUser(
         if (!isFirst && (part.revision < ours.revision || part.equals(ours)))
             return state == State.REMOVED ? known.remove() : known;
         long at = part.revision;
+        // The sender may be passing on a record of another old node that missed a revocation. Such a record differs
+        // from the previous one in two ways: the revocation, and the change that was made at that node.
+        boolean isSingleEdit = part.differencesFrom(previous) == 1;
         Administered next = new Administered(
                 known.removed() || state == State.REMOVED,
-                imported(known.enabled(), at, state == State.ACTIVE, State.valueOf(previous.state) == State.DISABLED),
-                imported(known.memberships(), at, Set.copyOf(part.groups), Set.copyOf(previous.groups)),
+                imported(
+                        known.enabled(), at, state == State.ACTIVE, isSingleEdit && !previous.state.equals(part.state)),
+                imported(
+                        known.memberships(),
+                        at,
+                        Set.copyOf(part.groups),
+                        Set.copyOf((isSingleEdit ? previous : part).groups)),
                 // A sender that missed a new password repeats the old one.
                 part.passwordHash == null
                                 || part != previous
@@ -152,7 +167,7 @@ public record LegacyUser(
     }
 
     private static ProvidedPart exported(Provided part) {
-        long changes = changes(part.memberships()) + changes(part.allowed()) + changes(part.sealedToken());
+        long changes = changes(part.memberships()) + changes(part.allowed());
         return new ProvidedPart(
                 part.legacyRevision() + changes,
                 sorted(part.groups()),
@@ -161,9 +176,7 @@ public record LegacyUser(
     }
 
     private static AdministeredPart exported(Administered part) {
-        long changes = part.removed()
-                ? CHANGES_OF_REMOVAL
-                : changes(part.enabled()) + changes(part.memberships()) + changes(part.password());
+        long changes = part.removed() ? CHANGES_OF_REMOVAL : changes(part.enabled()) + changes(part.memberships());
         return new AdministeredPart(
                 part.legacyRevision() + changes,
                 part.state().name(),

@@ -1,6 +1,7 @@
 package org.carrel.port;
 
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Optional;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
@@ -58,6 +59,10 @@ public interface Accounts {
     default boolean owns(UserId name, AccountId account) {
         return nameOf(account).filter(name::equals).isPresent();
     }
+
+    /// Reports user names that occur in the data of an earlier version. If a name has no account, its user was once in
+    /// a users file, and a newcomer with that name must inherit nothing.
+    default void noteUsed(Collection<UserId> names) {}
 
     /// Increases whenever an answer may have changed.
     long version();

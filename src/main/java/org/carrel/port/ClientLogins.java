@@ -1,5 +1,6 @@
 package org.carrel.port;
 
+import java.time.Instant;
 import java.util.Optional;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
@@ -12,5 +13,6 @@ public interface ClientLogins {
     Optional<Login> byToken(String token);
 
     /// @param named in a certificate that was checked; there must be such a user
-    Optional<Login> byCertificate(UserId named);
+    /// @param issued a certificate from the time of the name's earlier user is refused
+    Optional<Login> byCertificate(UserId named, Instant issued);
 }

@@ -256,7 +256,7 @@ public final class Server implements AutoCloseable {
                     desk,
                     usersFile::accounts,
                     usersFile,
-                    new UserInvitations(auth.signer(), desk, auth.groupInvitations(), time),
+                    new UserInvitations(auth.signer(), desk, auth.groupInvitations(), this::hasRightsByName, time),
                     InvitationMail.post(settings),
                     auth::signOutEverywhere);
 
@@ -407,12 +407,22 @@ public final class Server implements AutoCloseable {
     }
 
     /// The directory leaves out disabled users, but the register still has them.
+    /// The settings, Linux accounts and the machines of pools know users only by name.
+    private boolean hasRightsByName(UserId name) {
+        return settings.publishing().publishers().lists(name)
+                || catalogue.entries().stream()
+                        .anyMatch(entry -> entry.app().audience().lists(name))
+                || settings.accounts().accountOf(name).isPresent()
+                || !settings.pools().isEmpty();
+    }
+
     private UserStatus statusOf(UserId name) {
         Optional<Account> account = users.find(name);
         if (account.isPresent()) return new UserStatus.Active(account.get().groups());
         // The user may be in the users file of other nodes only.
-boolean isRegistered = register.user(name).isPresent() && !register.historyOf(name).belongsToUsersFile();
-return isRegistered ? new UserStatus.Disabled() : new UserStatus.Unknown();
+        boolean isRegistered =
+                register.user(name).isPresent() && !register.historyOf(name).belongsToUsersFile();
+        return isRegistered ? new UserStatus.Disabled() : new UserStatus.Unknown();
     }
 
     /// of the moment

@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -67,7 +68,7 @@ final class RserveBench implements AutoCloseable {
         }
 
         @Override
-        public Optional<Login> byCertificate(UserId named) {
+        public Optional<Login> byCertificate(UserId named, Instant issued) {
             return Optional.empty();
         }
     }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.api.Json;
+import org.carrel.auth.TokenRecord;
 import org.carrel.auth.invitation.UserInvitations;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.user.UserId;
@@ -231,6 +232,34 @@ class LegacyCredentialsTest {
         upgraded.legacyUsers.importFiles(state);
         upgraded.legacyCredentials.importFiles(state);
         assertThat(upgraded.register.find(ADA)).isPresent();
+        assertThat(upgraded.who(token)).isEmpty();
+    }
+
+    @Test
+    void a_stored_token_of_a_user_who_left_the_users_file_is_not_valid_for_a_newcomer() throws Exception {
+        TestRequest token = one.token(ADA);
+        writeTokens(all(one).tokens().getFirst());
+        AuthNode upgraded = new AuthNode(state.resolve("auth"), clock);
+        upgraded.legacyCredentials.importFiles(state);
+        clock.advance(Duration.ofMinutes(1));
+        upgraded.users.add(ADA, Optional.of(hash("newcomer")), Set.of());
+        assertThat(upgraded.who(token)).isEmpty();
+    }
+
+    @Test
+    void a_stored_token_of_a_removed_user_is_not_valid_for_a_newcomer_in_the_users_file() throws Exception {
+        TestRequest token = one.token(ADA);
+        writeTokens(all(one).tokens().getFirst());
+        AuthNode upgraded = new AuthNode(state.resolve("auth"), clock);
+        upgraded.users.takeOver(ADA, hash("leaver"), Set.of());
+        upgraded.legacyCredentials.importFiles(state);
+        assertThat(upgraded.who(token)).isPresent();
+
+        upgraded.users.remove(ADA);
+        Await.until(
+                "the token is revoked",
+                () -> upgraded.auth.tokens().records().all().values().stream().allMatch(TokenRecord::revoked));
+        upgraded.addToUsersFile(ADA);
         assertThat(upgraded.who(token)).isEmpty();
     }
 

@@ -142,6 +142,10 @@ class LegacyUsersTest {
         node.users.groups(ADA, Set.of("staff"));
         old.settleWith(node);
         assertThat(old.user.administered().state()).isEqualTo("DISABLED");
+        old.change("ACTIVE", "old0", "staff");
+        old.settleWith(node);
+        old.change("ACTIVE", "old0", "admin", "staff");
+        old.settleWith(node);
         old.change("ACTIVE", "second", "admin", "staff");
         old.settleWith(node);
         assertThat(node.register.find(ADA).orElseThrow().groups()).containsExactlyInAnyOrder("admin", "staff");
@@ -170,6 +174,15 @@ class LegacyUsersTest {
         assertThat(old.user.administered().at(0))
                 .isEqualTo(new AdministeredPart(
                         0, "DISABLED", List.of("staff", "stats"), hash("reset").text()));
+    }
+
+    @Test
+    void a_concurrent_change_that_one_old_node_passes_on_from_another_brings_no_right_back() throws Exception {
+        node.users.groups(ADA, Set.of("staff"));
+        old.settleWith(node);
+        old.change("ACTIVE", "elsewhere", "admin", "staff");
+        old.settleWith(node);
+        assertThat(node.register.groupsOf(ADA)).containsExactly("staff");
     }
 
     @Test
@@ -224,6 +237,19 @@ class LegacyUsersTest {
             assertThat(each.register.groupsOf(ADA)).containsExactly("staff");
             assertThat(each.register.byPassword(ADA).orElseThrow().hash()).isEqualTo(hash("second"));
         }
+    }
+
+    @Test
+    void a_node_that_is_upgraded_late_does_not_bring_back_a_password_that_was_changed_meanwhile() throws Exception {
+        node.users.groups(ADA, Set.of("a", "b", "c"));
+        old.settleWith(node);
+        Path files = old.writeFiles("late");
+        node.users.password(ADA, hash("changed"));
+
+        AuthNode late = new AuthNode(directory, clock);
+        late.legacyUsers.importFiles(files);
+        heal(node, late);
+        assertThat(late.register.byPassword(ADA).orElseThrow().hash()).isEqualTo(hash("changed"));
     }
 
     @Test

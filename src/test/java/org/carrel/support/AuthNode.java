@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +36,7 @@ import org.carrel.store.ReplicatedStore;
 
 /// The users, tokens and sign-ins of one gateway, on a disk in memory. All such nodes accept each other's cookies.
 public final class AuthNode {
+    public final Set<UserId> namedInSettings = new HashSet<>();
     public final MemoryDisk disk;
     public final ReplicatedStore store;
     public final UserRegister register;
@@ -72,7 +74,8 @@ public final class AuthNode {
                 ProxyClaims.NONE,
                 clock,
                 Audit.NONE);
-        invitations = new UserInvitations(auth.signer(), users, auth.groupInvitations(), clock);
+        invitations =
+                new UserInvitations(auth.signer(), users, auth.groupInvitations(), namedInSettings::contains, clock);
         legacyUsers = new LegacyUsers(store, register);
         legacyCredentials = new LegacyCredentials(store, auth, register, clock);
     }

@@ -44,7 +44,8 @@ public final class RegisteredUsers {
                     inFile.get().stream().filter(it -> it.user().equals(user)).findFirst();
             UserDesk desk = new UserDesk(register, file, NamesElsewhere.NONE, Set.of());
             Auth auth = Auth.open(directory, store, file, List.of(), clock, _ -> {});
-            UserInvitations invitations = new UserInvitations(auth.signer(), desk, auth.groupInvitations(), clock);
+            UserInvitations invitations =
+                    new UserInvitations(auth.signer(), desk, auth.groupInvitations(), _ -> false, clock);
             users = new Users(
                     desk,
                     inFile,

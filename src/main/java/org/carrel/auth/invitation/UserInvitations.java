@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.carrel.auth.Account;
 import org.carrel.auth.GroupInvitations;
 import org.carrel.auth.Signer;
@@ -32,12 +33,20 @@ public final class UserInvitations {
     private final Signer signer;
     private final UserDesk users;
     private final GroupInvitations groupLinks;
+    private final Predicate<UserId> hasRightsByName;
     private final InstantSource clock;
 
-    public UserInvitations(Signer signer, UserDesk users, GroupInvitations groupLinks, InstantSource clock) {
+    /// @param hasRightsByName whether the settings give this name something that a newcomer would get too
+    public UserInvitations(
+            Signer signer,
+            UserDesk users,
+            GroupInvitations groupLinks,
+            Predicate<UserId> hasRightsByName,
+            InstantSource clock) {
         this.signer = signer;
         this.users = users;
         this.groupLinks = groupLinks;
+        this.hasRightsByName = hasRightsByName;
         this.clock = clock;
     }
 
@@ -96,6 +105,8 @@ public final class UserInvitations {
                 Optional<UserId> wanted = user.or(() -> UserId.ofClient(Transliteration.latin(name)));
                 if (wanted.isEmpty())
                     yield new Outcome.Refused("Choose a user name that consists of letters and digits.");
+                if (user.isEmpty() && users.wasUsed(wanted.get()) && hasRightsByName.test(wanted.get()))
+                    yield new Outcome.Refused("This user name is not available. Choose a different name.");
                 Optional<String> weak = PasswordHash.objection(password, wanted.get());
                 if (weak.isPresent()) yield new Outcome.Refused(weak.get());
                 PasswordHash hash = PasswordHash.of(password);

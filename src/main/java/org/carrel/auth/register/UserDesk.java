@@ -140,6 +140,8 @@ public final class UserDesk {
 
     /// The name becomes free. A newcomer who gets it inherits nothing, unless an administrator calls [#handOver].
     public Outcome remove(UserId name) throws IOException, InterruptedException {
+        if (file.find(name).isEmpty() && register.historyOf(name).belongsToUsersFile())
+            return removeFormerFileUser(name);
         Outcome outcome = change(name, Administered::remove);
         // A user who is still in the users file is the same person, and keeps the files and apps.
         if (outcome instanceof Outcome.Done(var removed) && file.find(name).isPresent()) {
@@ -147,6 +149,18 @@ public final class UserDesk {
             register.handOver(removed.id(), register.idOf(name));
         }
         return outcome;
+    }
+
+    /// Deleting a line from the users file does not remove the account, because the line may come back.
+    private Outcome removeFormerFileUser(UserId name) throws IOException, InterruptedException {
+        if (!(elsewhere.of(name) instanceof Standing.Free)) return new Outcome.Unknown();
+        RegisteredUser removed = register.fromUsersFile(name).with(Administered.NEW.remove());
+        return register.replace(register.user(name), removed) ? new Outcome.Done(removed) : remove(name);
+    }
+
+    /// Whether somebody has had this name.
+    public boolean wasUsed(UserId name) {
+        return register.historyOf(name).nextGeneration() > 0;
     }
 
     /// Gives the files and apps of a removed user to another user. Tokens and sign-ins are never handed over.

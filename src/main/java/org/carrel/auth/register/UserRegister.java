@@ -183,6 +183,12 @@ public final class UserRegister implements UserDirectory, Accounts, Troubles {
         listeners.add(listener);
     }
 
+    @Override
+    public void noteUsed(Collection<UserId> names) {
+        noteUsersOutsideRegistry(
+                names.stream().filter(name -> user(name).isEmpty()).toList());
+    }
+
     /// Keeps the accounts of the users file's users up to date. A name in the file can outlive a registered account.
     public void follow(UsersFile file) {
         file.onChange(() -> noteUsersOutsideRegistry(

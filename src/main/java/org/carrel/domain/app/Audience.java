@@ -68,6 +68,11 @@ public record Audience(
         return new Audience(users, groups, visitors, sharing, managers, new Embedding(sites));
     }
 
+    /// Whether this user is listed by name, as a user or as a manager.
+    public boolean lists(UserId user) {
+        return users.contains(user) || managers.contains(user.value()) || managers.contains(ONLY_USER + user);
+    }
+
     public boolean isManagedBy(Principal principal) {
         return principal.isAdmin()
                 || principal.user() instanceof UserId user

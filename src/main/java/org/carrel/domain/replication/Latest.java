@@ -16,6 +16,11 @@ public record Latest<T>(long revision, String writer, T value) {
         return next.equals(value) ? this : new Latest<>(revision + 1, by, next);
     }
 
+    /// Like [#set], but the change also wins over every revision up to this one, even if it has not been seen.
+    public Latest<T> setAbove(long unseenRevision, T next, String by) {
+        return next.equals(value) ? this : new Latest<>(Math.max(revision, unseenRevision) + 1, by, next);
+    }
+
     public Latest<T> merged(Latest<T> other) {
         if (revision != other.revision) return revision > other.revision ? this : other;
         return writer.compareTo(other.writer) >= 0 ? this : other;

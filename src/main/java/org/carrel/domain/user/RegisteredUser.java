@@ -37,6 +37,10 @@ public record RegisteredUser(
 
     private static final int MAX_HASH_LENGTH = 256;
     private static final Pattern GROUP = Pattern.compile("[A-Za-z0-9_.@-]{1,64}");
+    /// Earlier versions hold a part under its `legacyRevision` plus a count of changes that is far below this margin.
+    /// A new password or token must win over their copy, which they import when they are upgraded.
+    private static final long LEGACY_MARGIN = 10_000;
+
     private static final Latest<String> NO_TEXT = Latest.initial("");
 
     public RegisteredUser {
@@ -63,12 +67,13 @@ public record RegisteredUser(
 
         /// The provider has confirmed the user, with these groups.
         public Provided confirmed(Set<String> groups, Optional<String> refreshToken, String by) {
+            Latest<String> token = sealedToken.setAbove(legacyRevision + LEGACY_MARGIN, refreshToken.orElse(""), by);
             return new Provided(
                     memberships.set(limited(groups), by),
                     allowed.set(true, by),
                     reason,
-                    sealedToken.set(refreshToken.orElse(""), by),
-                    legacyRevision);
+                    token,
+                    legacyRevision + (token.equals(sealedToken) ? 0 : 1));
         }
 
         public Provided suspended(String why, String by) {
@@ -121,7 +126,10 @@ public record RegisteredUser(
         }
 
         public Administered withPassword(String hash, String by) {
-            return new Administered(removed, enabled, memberships, password.set(hash, by), legacyRevision);
+            Latest<String> next = password.setAbove(legacyRevision + LEGACY_MARGIN, hash, by);
+            return next.equals(password)
+                    ? this
+                    : new Administered(removed, enabled, memberships, next, legacyRevision + 1);
         }
 
         public Administered enable() {

@@ -7,6 +7,7 @@ import static org.carrel.support.AuthNode.heal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -106,6 +107,43 @@ class AccountIdentityTest {
             assertThat(node.register.isRemoved(inFile)).isTrue();
             assertThat(node.who(token)).isEmpty();
         }
+    }
+
+    @Test
+    void a_class_link_refuses_a_former_name_to_which_the_settings_give_rights() throws Exception {
+        one.namedInSettings.addAll(List.of(ADA, BEN));
+        add(one, ADA, "teacher");
+        one.users.remove(ADA);
+        String link = one.invitations.into("class", 30, Duration.ofDays(1)).code();
+        assertThat(one.invitations.accept(link, "ada", "a student's own password"))
+                .isInstanceOf(UserInvitations.Outcome.Refused.class);
+        assertThat(one.invitations.accept(link, "ben", "a student's own password"))
+                .as("listed in advance")
+                .isInstanceOf(UserInvitations.Outcome.Welcome.class);
+    }
+
+    @Test
+    void a_user_who_left_the_users_file_can_be_removed_and_handed_over() throws Exception {
+        one.addToUsersFile(ADA);
+        AccountId inFile = one.register.idOf(ADA);
+        add(one, BEN, "heir");
+        assertThat(one.users.remove(ADA)).isInstanceOf(UserDesk.Outcome.Unknown.class);
+        one.removeFromUsersFile(ADA);
+        assertThat(one.users.remove(ADA)).isInstanceOf(UserDesk.Outcome.Done.class);
+        assertThat(one.users.handOver(ADA, BEN)).isEmpty();
+        assertThat(one.register.owns(BEN, inFile)).isTrue();
+    }
+
+    @Test
+    void a_client_certificate_of_a_name_s_earlier_user_is_refused() throws Exception {
+        add(one, ADA, "leaver");
+        Instant issued = clock.instant();
+        assertThat(one.auth.identities().byCertificate(ADA, issued)).isPresent();
+        clock.advance(Duration.ofDays(1));
+        one.users.remove(ADA);
+        add(one, ADA, "newcomer");
+        assertThat(one.auth.identities().byCertificate(ADA, issued)).isEmpty();
+        assertThat(one.auth.identities().byCertificate(ADA, clock.instant())).isPresent();
     }
 
     @Test
