@@ -14,10 +14,10 @@ import org.carrel.port.ReplicaDesk;
 import org.carrel.port.Replicas;
 import org.carrel.port.Views;
 
-/// Asks every machine what it keeps.
+/// Asks every node for its replicas.
 public record ClusterReplicas(Views views, Nodes nodes) implements Replicas {
     private static final Duration PATIENCE = Duration.ofSeconds(3);
-    /// a machine that isn't heard may have the newest copy, or the only one
+    /// A slow node may have the newest replica, or the only one.
     private static final Duration PATIENCE_TO_RESTORE = Duration.ofSeconds(10);
 
     @Override
@@ -36,9 +36,7 @@ public record ClusterReplicas(Views views, Nodes nodes) implements Replicas {
                                     .add(new Kept(node, replica)));
                     kept.returned().forEach(one -> returned.put(one.user(), one));
                 });
-        all.values()
-                .forEach(some -> some.sort(
-                        Comparator.comparing((Kept one) -> one.replica().at()).reversed()));
+        all.values().forEach(ClusterReplicas::sortNewestFirst);
         return new All(all, returned);
     }
 
@@ -59,5 +57,20 @@ public record ClusterReplicas(Views views, Nodes nodes) implements Replicas {
             return new Answer.Refused<>(
                     "the replica on " + newest.node() + " is currently unavailable: " + failed.getMessage());
         }
+    }
+
+    /// The nodes' clocks decide only where the lineages cannot.
+    private static void sortNewestFirst(List<Kept> replicas) {
+        Map<Kept, Long> newerOnes = new HashMap<>();
+        for (Kept one : replicas)
+            newerOnes.put(
+                    one,
+                    replicas.stream()
+                            .filter(other -> other.replica()
+                                    .label()
+                                    .isNewerThan(one.replica().label()))
+                            .count());
+        replicas.sort(Comparator.comparing((Kept one) -> newerOnes.getOrDefault(one, 0L))
+                .thenComparing(one -> one.replica().at(), Comparator.reverseOrder()));
     }
 }

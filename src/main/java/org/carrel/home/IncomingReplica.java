@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.carrel.domain.user.Owner;
 import org.carrel.port.ReplicaDesk;
 import org.carrel.port.ReplicaDesk.Piece;
@@ -18,6 +19,7 @@ final class IncomingReplica implements AutoCloseable {
     private final BytePipe in = new BytePipe();
     private final BytePipe out = new BytePipe();
     private volatile Optional<String> failed = Optional.empty();
+    private final AtomicLong receivedBytes = new AtomicLong();
     private volatile long askedNanos = System.nanoTime();
 
     interface Receiving {
@@ -47,13 +49,18 @@ final class IncomingReplica implements AutoCloseable {
         return user;
     }
 
-    /// Nobody has asked for so long.
+    long receivedBytes() {
+        return receivedBytes.get();
+    }
+
+    /// The time since the sender's last call.
     Duration silence() {
         return Duration.ofNanos(System.nanoTime() - askedNanos);
     }
 
     void write(byte[] bytes) throws IOException {
         askedNanos = System.nanoTime();
+        receivedBytes.addAndGet(bytes.length);
         in.write(bytes, 0, bytes.length);
     }
 

@@ -1,8 +1,6 @@
 package org.carrel.home;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -10,100 +8,70 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocation;
-import org.carrel.domain.placement.HomeLocations;
+import org.carrel.domain.placement.HomeLocations.Entry;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.port.Homes;
+import org.carrel.port.StoredCopies;
+import org.carrel.port.View;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Every machine has its own disk: a user's sessions with files go where their files are.
-///
-/// Each node keeps the whole book, so that a home is known even while its machine is silent and after any restart. A
-/// user's first session with files makes their home where it begins. `HomeGossip` brings the books together.
+/// Answers for placements when every node has its own disk. A user's sessions with files run on the home's node, and
+/// the first such session creates the home.
 public final class LocalHomes implements Homes {
     private static final Logger log = LoggerFactory.getLogger(LocalHomes.class);
 
-    private final NodeName me;
-    private final HomeLocationsFile file;
+    private final HomeRegistry registry;
     private final Predicate<AppId> keepsFiles;
-    private final Map<Owner, NodeName> leaving = new ConcurrentHashMap<>();
-    /// Held for reading while something begins, for writing while a home is closed.
+    private final HomeGate gate;
+    /// The reason why each of these homes accepts no session at the moment.
+    private final Map<Owner, String> closed = new ConcurrentHashMap<>();
+    /// Held for reading while a session is reserved, and for writing while a home is being closed.
     private final ReentrantReadWriteLock beginning = new ReentrantReadWriteLock();
-    private volatile HomeLocations book;
+    private final Set<Owner> arriving = ConcurrentHashMap.newKeySet();
+    private final Set<Owner> started = ConcurrentHashMap.newKeySet();
+    private final Set<Owner> formerHomes = ConcurrentHashMap.newKeySet();
+    private final Map<Owner, AccountId> ownersAtStart = new HashMap<>();
 
-    /// @param directory   this room's own, made when missing
-    /// @param copied      the directory came with a copied card: what is in it is said of another machine
-    /// @param keepsFiles  whether an app's users keep files with it
-    public static LocalHomes open(Path directory, NodeName me, boolean copied, Predicate<AppId> keepsFiles)
-            throws IOException {
-        Files.createDirectories(directory);
-        HomeLocationsFile file = new HomeLocationsFile(directory.resolve("book"));
-        HomeLocationsFile.Content content = file.read();
-        HomeLocations book = content.book();
-        Optional<NodeName> before = content.node().filter(name -> !name.equals(me) && !copied);
-        if (before.isPresent()) {
-            book = renamed(book, before.get(), me);
-            log.info(
-                    "this node was renamed, so the recorded locations of"
-                            + " its home directories were updated from={} to={}",
-                    before.get(),
-                    me);
-        }
-        if (!content.node().equals(Optional.of(me)) || book != content.book()) file.write(me, book);
-        return new LocalHomes(me, file, keepsFiles, book);
-    }
-
-    private LocalHomes(NodeName me, HomeLocationsFile file, Predicate<AppId> keepsFiles, HomeLocations book) {
-        this.me = me;
-        this.file = file;
+    /// Create this object before the store receives records from other nodes.
+    /// @param keepsFiles whether an app's users keep files with it
+    public LocalHomes(HomeRegistry registry, Predicate<AppId> keepsFiles) {
+        this.registry = registry;
         this.keepsFiles = keepsFiles;
-        this.book = book;
-    }
-
-    /// Reads the locations from disk, for a restore.
-    /// @param directory as for `open`
-    public static HomeLocations storedLocations(Path directory) throws IOException {
-        return new HomeLocationsFile(directory.resolve("book")).read().book();
-    }
-
-    /// For a machine that was given the files of others: their homes are here now. While nobody has the book open.
-    /// @param directory as for `open`
-    public static void takeOver(Path directory, NodeName me, Set<NodeName> others) throws IOException {
-        HomeLocationsFile file = new HomeLocationsFile(directory.resolve("book"));
-        HomeLocations book = file.read().book();
-        for (NodeName other : others) book = renamed(book, other, me);
-        file.write(me, book);
-    }
-
-    private static HomeLocations renamed(HomeLocations book, NodeName from, NodeName to) {
-        Map<Owner, HomeLocations.Entry> moved = new HashMap<>();
-        book.entries().forEach((user, entry) -> {
-            if (entry.node().equals(from)) moved.put(user, book.next(user, to));
+        this.gate = new HomeGate(registry);
+        registry.stored().entries().forEach((user, entry) -> {
+            if (entry.node().equals(registry.me())) formerHomes.add(user);
+            entry.account().ifPresent(account -> ownersAtStart.put(user, account));
         });
-        return book.with(new HomeLocations(moved));
     }
 
     @Override
     public HomeLocation of(SessionKey key) {
-        return keepsFiles.test(key.app()) ? new HomeLocation.Local(book.of(key.owner())) : HomeLocation.SHARED;
+        return keepsFiles.test(key.app()) ? new HomeLocation.Local(registry.of(key.owner())) : HomeLocation.SHARED;
+    }
+
+    @Override
+    public boolean awaitChecked(SessionKey key) throws InterruptedException {
+        return !keepsFiles.test(key.app()) || gate.awaitChecked(key.owner());
     }
 
     @Override
     public Optional<String> obstacle(SessionKey key) {
         if (!keepsFiles.test(key.app())) return Optional.empty();
         Owner user = key.owner();
-        NodeName to = leaving.get(user);
-        if (to != null)
-            return Optional.of("the home directory of " + user + " is being moved to " + to
-                    + "; start the session again when the move has finished");
-        return book.of(user)
-                .filter(home -> !home.equals(me))
-                .map(home -> "the home directory of " + user + " is on " + home
-                        + "; start the session again to run it on that server");
+        return Optional.ofNullable(closed.get(user))
+                .or(() -> registry.of(user)
+                        .filter(home -> !home.equals(me()))
+                        .map(home -> "the home directory of " + user + " is on " + home
+                                + "; start the session again to run it on that server"))
+                .or(() -> gate.obstacle(user));
     }
 
     @Override
@@ -118,93 +86,117 @@ public final class LocalHomes implements Homes {
 
     @Override
     public void began(SessionKey key) {
-        if (keepsFiles.test(key.app()) && book.of(key.owner()).isEmpty()) settle(key.owner());
-    }
-
-    private synchronized void settle(Owner user) {
-        HomeLocations.Entry entry = book.next(user, me);
-        if (book.of(user).isPresent()) return;
-        if (book.entries().size() >= HomeLocations.MOST)
+        if (!keepsFiles.test(key.app())) return;
+        started.add(key.owner());
+        if (registry.of(key.owner()).isPresent()) return;
+        try {
+            claimIfHomeless(key.owner());
+        } catch (IOException refused) {
             log.error(
-                    "could not record the location of a user's home directory: the limit on"
-                            + " the number of home directories has been reached user={} limit={}",
-                    user,
-                    HomeLocations.MOST);
-        else if (put(book.with(user, entry))) log.info("home created user={} node={}", user, me);
+                    "could not record the location of a home directory user={} cause={}",
+                    key.owner(),
+                    refused.getMessage());
+        }
     }
 
-    /// What another node knows.
-    public synchronized void learn(HomeLocations other) {
-        HomeLocations before = book;
-        if (!put(before.with(other))) return;
-        before.entries().forEach((user, entry) -> {
-            NodeName now = book.of(user).orElseThrow();
-            if (entry.node().equals(me) && !now.equals(me))
-                log.warn(
-                        "a user's home directory is now on another node; the"
-                                + " old files on this node are kept user={} node={}",
-                        user,
-                        now);
-        });
+    private synchronized void claimIfHomeless(Owner user) throws IOException {
+        if (registry.of(user).isPresent()) return;
+        gate.noteCreated(user, registry.claim(user));
+        log.info("home created user={} node={}", user, me());
     }
 
-    /// From now on a user's home is here, wherever it was.
-    synchronized HomeLocations.Entry settleAnew(Owner user) throws IOException {
-        HomeLocations.Entry entry = book.next(user, me);
-        HomeLocations next = book.with(user, entry);
-        file.write(me, next);
-        book = next;
-        return entry;
+    interface Installation {
+        /// Puts the files in the place of the user's directory on this node.
+        void run() throws IOException, InterruptedException;
     }
 
-    /// The files of a user are here since a moment ago. On disk when it returns, if that takes anything.
-    synchronized void restored(Owner user) {
-        put(book.with(user, book.next(user, me)));
+    /// Makes this node the user's home, with new files. If the directory that they replace may have files that exist
+    /// nowhere else, it is held first, so that those files are returned.
+    Entry replaceDirectory(Owner user, StoredCopies copies, Installation installation)
+            throws IOException, InterruptedException {
+        if (!arriving.add(user)) throw new IOException("the home directory of " + user + " is already being moved");
+        try {
+            StoredCopy present = copies.find(user, StoredCopy.Kind.HOME);
+            boolean isOwned = registry.owners().owns(user, present.label());
+            if (present.exists() && (!isOwned || present.label().lineage().isPresent() || registry.isHere(user)))
+                copies.hold(present, !isOwned);
+            installation.run();
+            Entry entry = registry.claim(user);
+            gate.record(user, entry, Optional.empty());
+            return entry;
+        } finally {
+            arriving.remove(user);
+        }
     }
 
-    /// Nothing with files begins here any more for a user, and nothing is half begun when this returns.
-    /// @return false when it is closed already
-    boolean close(Owner user, NodeName to) throws InterruptedException {
-        if (leaving.putIfAbsent(user, to) != null) return false;
+    /// Refuses the user's new sessions with files. When this method returns, every earlier session is in the view.
+    /// @param reason a sentence with the next step
+    /// @return false if the home is already closed
+    boolean close(Owner user, String reason) throws InterruptedException {
+        if (closed.putIfAbsent(user, reason) != null) return false;
         beginning.writeLock().lockInterruptibly();
         beginning.writeLock().unlock();
         return true;
     }
 
     void reopen(Owner user) {
-        leaving.remove(user);
+        closed.remove(user);
     }
 
-    /// Whether a session of this key works with this user's files.
+    /// Whether the user's home is being moved or recovered, so that its location and its directory may disagree.
+    boolean isChanging(Owner user) {
+        return closed.containsKey(user) || arriving.contains(user);
+    }
+
+    /// Whether a session with this key works with this user's files.
     boolean concerns(SessionKey key, Owner user) {
         return key.owner().equals(user) && keepsFiles.test(key.app());
     }
 
-    public HomeLocations book() {
-        return book;
+    /// The users who have a session with files on this node.
+    Set<Owner> inUse(View view) {
+        return view.sessions().values().stream()
+                .filter(session ->
+                        session.node().equals(me()) && session.state().isLive())
+                .filter(session -> keepsFiles.test(session.key().app()))
+                .map(session -> session.key().owner())
+                .collect(Collectors.toSet());
+    }
+
+    /// The users who have started a session with files since the last call. A short session may never be in a view
+    /// that the caller reads.
+    Set<Owner> takeStarted() {
+        Set<Owner> users = Set.copyOf(started);
+        started.removeAll(users);
+        return users;
+    }
+
+    /// Users whose directory on this node is or was their home, although an earlier version left it without a label.
+    Set<Owner> formerHomes() {
+        return formerHomes;
+    }
+
+    /// The accounts whose homes this node knew when it started. Directories without a label belong to these accounts,
+    /// even if the cluster has given their names to newcomers since.
+    Map<Owner, AccountId> ownersAtStart() {
+        return ownersAtStart;
+    }
+
+    /// While a node starts, other nodes can reach it before its `Replicator` exists. Sessions with files wait until
+    /// then.
+    public void setStarting(boolean isStarting) {
+        gate.setStarting(isStarting);
+    }
+
+    public HomeRegistry registry() {
+        return registry;
+    }
+
+    HomeGate gate() {
+        return gate;
     }
 
     NodeName me() {
-        return me;
-    }
-
-    /// For what this node says of itself.
-    public String digest() {
-        return book.digest();
-    }
-
-    /// @return whether it is news
-    private boolean put(HomeLocations next) {
-        if (next == book) return false;
-        book = next;
-        try {
-            file.write(me, next);
-        } catch (IOException full) {
-            log.error(
-                    "could not save the locations of home directories, so recent"
-                            + " changes will be lost when Carrel restarts cause={}",
-                    full.toString());
-        }
-        return true;
+        return registry.me();
     }
 }

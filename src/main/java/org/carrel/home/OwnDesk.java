@@ -1,33 +1,41 @@
 package org.carrel.home;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.Lineage;
+import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.port.HomeDesk;
 import org.carrel.port.HomeFiles;
 import org.carrel.port.Nodes;
 import org.carrel.port.OtherNode;
+import org.carrel.port.StoredCopies;
 import org.carrel.port.View;
 import org.carrel.port.Views;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This node's own part in users' homes.
+/// Moves homes to and from this node.
 public final class OwnDesk implements HomeDesk, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(OwnDesk.class);
     private static final int MOVES_AT_ONCE = 4;
@@ -35,7 +43,9 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
     private static final Duration ABANDONED = Duration.ofMinutes(1);
 
     private final LocalHomes homes;
+    private final HomeRegistry registry;
     private final HomeFiles files;
+    private final StoredCopies copies;
     private final Views views;
     private final Nodes nodes;
     private final InstantSource time;
@@ -45,9 +55,12 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
             task -> Thread.ofPlatform().daemon().name("home-watch").unstarted(task));
 
     /// @param views of this node, with the others in them
-    public OwnDesk(LocalHomes homes, HomeFiles files, Views views, Nodes nodes, InstantSource time) {
+    public OwnDesk(
+            LocalHomes homes, HomeFiles files, StoredCopies copies, Views views, Nodes nodes, InstantSource time) {
         this.homes = homes;
+        this.registry = homes.registry();
         this.files = files;
+        this.copies = copies;
         this.views = views;
         this.nodes = nodes;
         this.time = time;
@@ -56,15 +69,21 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
 
     @Override
     public HomeLocations book() {
-        return homes.book();
+        return registry.all();
     }
 
     // ---- the node that is to be the home
 
     @Override
-    public Answer<Move> fetch(Owner user, boolean withFiles) {
-        Optional<NodeName> from = homes.book().of(user);
-        if (from.filter(homes.me()::equals).isPresent())
+    public Answer<Move> fetch(Owner user, boolean withFiles) throws IOException, InterruptedException {
+        // The home may have been created or moved a moment ago, and this node may not know that yet.
+        Set<NodeName> silent = LocationRefresh.from(nodesWithHomes(), registry, views.current(), nodes);
+        Optional<NodeName> from = registry.of(user);
+        if (from.isEmpty() && withFiles && !silent.isEmpty())
+            return new Answer.Refused<>("could not find out whether " + user + " has a home directory on "
+                    + silent.iterator().next() + ", which is not responding; try again later, or use --without-files");
+        if (registry.isHere(user)
+                && (withFiles || copies.find(user, StoredCopy.Kind.HOME).exists()))
             return new Answer.Refused<>("the home directory of " + user + " is already on " + homes.me());
         List<String> inUse = withFilesOf(user);
         if (!inUse.isEmpty())
@@ -90,12 +109,13 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
     private void fetch(Move move, boolean withFiles) {
         AtomicLong bytes = new AtomicLong();
         try {
-            Optional<HomeDesk> old = move.from().isPresent()
-                            && (withFiles || isReachable(move.from().get()))
+            Optional<HomeDesk> old = withFiles && move.from().isPresent()
                     ? Optional.of(nodes.at(move.from().get()).homes())
                     : Optional.empty();
-            if (withFiles && old.isPresent()) copy(move, old.get(), bytes);
-            HomeLocations.Entry entry = homes.settleAnew(move.user());
+            HomeLocations.Entry entry = homes.replaceDirectory(move.user(), copies, () -> {
+                if (old.isPresent()) copy(move, old.get(), bytes);
+                else createEmpty(move.user());
+            });
             log.info(
                     "home moved user={} from={} to={} bytes={} files={}",
                     move.user(),
@@ -103,7 +123,7 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
                     move.to(),
                     bytes,
                     withFiles);
-            if (withFiles && old.isPresent()) tell(old.get(), move.user(), entry);
+            if (old.isPresent()) tell(old.get(), move.user(), entry);
             over(move, Move.State.DONE, bytes.get(), "");
         } catch (IOException | RuntimeException failed) {
             log.warn(
@@ -117,6 +137,15 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
             Thread.currentThread().interrupt();
             over(move, Move.State.FAILED, bytes.get(), "this node was shut down");
         }
+    }
+
+    /// The directory gets a lineage of its own at once, so that it is not taken for a home that has lost its files.
+    private void createEmpty(Owner user) throws IOException, InterruptedException {
+        files.unpack(user, InputStream.nullInputStream());
+        StoredCopy home = copies.find(user, StoredCopy.Kind.HOME);
+        Optional<AccountId> account = registry.owners().current(user);
+        if (account.isPresent())
+            copies.relabel(home, HomeLabel.NONE.with(account.get()).with(Lineage.start(UUID.randomUUID())));
     }
 
     private void copy(Move move, HomeDesk old, AtomicLong bytes) throws IOException, InterruptedException {
@@ -135,14 +164,13 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
         }
     }
 
-    /// It hears of it from the book, too; so nothing is lost when it doesn't answer now.
+    /// The old node also learns of the move from the store, so nothing is lost if it does not respond now.
     private static void tell(HomeDesk old, Owner user, HomeLocations.Entry entry) throws InterruptedException {
         try {
             old.arrived(user, entry);
         } catch (IOException silent) {
             log.warn(
-                    "moved a home directory, but could not notify the source node;"
-                            + " the old files remain on the source node user={} cause={}",
+                    "moved a home directory, but could not notify the source node user={} cause={}",
                     user,
                     silent.toString());
         }
@@ -176,11 +204,15 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
     // ---- the old home
 
     @Override
-    public Answer<String> open(Owner user, NodeName to) throws InterruptedException {
-        if (homes.book().of(user).filter(homes.me()::equals).isEmpty())
+    public Answer<String> open(Owner user, NodeName to) throws IOException, InterruptedException {
+        if (!registry.isHere(user))
             return new Answer.Refused<>("the home directory of " + user + " is not on " + homes.me()
                     + "; run carrel home to see where it is");
-        if (!homes.close(user, to))
+        Optional<String> doubt = doubtAbout(user);
+        if (doubt.isPresent()) return new Answer.Refused<>(doubt.get());
+        String reason = "the home directory of " + user + " is being moved to " + to
+                + "; start the session again when the move has finished";
+        if (!homes.close(user, reason))
             return new Answer.Refused<>("the home directory of " + user + " is already being moved");
         List<String> inUse = withFilesOf(user);
         if (!inUse.isEmpty()) {
@@ -194,6 +226,19 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
         return new Answer.Done<>(name);
     }
 
+    /// Why the directory on this node may not be the user's current files.
+    private Optional<String> doubtAbout(Owner user) throws IOException, InterruptedException {
+        if (!homes.gate().awaitChecked(user))
+            return Optional.of(
+                    "the home directory of " + user + " is being compared with its replica; try again in a minute");
+        StoredCopy home = copies.find(user, StoredCopy.Kind.HOME);
+        boolean isMissing = !home.exists() && !home.label().equals(HomeLabel.NONE);
+        if (isMissing || !registry.owners().owns(user, home.label()))
+            return Optional.of("the home directory of " + user + " is missing on " + homes.me()
+                    + "; wait until it has been recovered from its replica, or use --without-files");
+        return homes.gate().obstacle(user);
+    }
+
     @Override
     public Piece piece(String parcel, long number) throws IOException, InterruptedException {
         HomeArchive known = homeArchives.get(parcel);
@@ -205,9 +250,15 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
 
     @Override
     public void arrived(Owner user, HomeLocations.Entry home) throws IOException {
-        homes.learn(HomeLocations.EMPTY.with(user, home));
-        end(user);
-        if (!homes.book().of(user).filter(homes.me()::equals).isPresent()) files.setAside(user);
+        registry.learn(HomeLocations.EMPTY.with(user, home));
+        try {
+            // If the move was given up here, the user may have worked since. The `HomeCaretaker` returns those files.
+            boolean isUnchanged = homeArchives.values().stream()
+                    .anyMatch(archive -> archive.user().equals(user));
+            if (isUnchanged && !registry.isHere(user)) files.setAside(user);
+        } finally {
+            end(user);
+        }
     }
 
     private void giveUpAbandoned() {
@@ -233,13 +284,15 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
 
     // ---- both
 
-    private boolean isReachable(NodeName node) {
-        OtherNode other = views.current().others().get(node);
-        return other != null && other.state() != OtherNode.State.UNREACHABLE;
+    private Set<NodeName> nodesWithHomes() {
+        return views.current().others().values().stream()
+                .filter(other -> !other.name().equals(homes.me()) && ReplicaSurvey.mayStoreHomes(other))
+                .map(OtherNode::name)
+                .collect(Collectors.toSet());
     }
 
-    /// What of a user's lives and has to do with files, here for certain, elsewhere as far as is known. Sessions on a
-    /// machine that is silent can't be stopped, and can't reach files on another.
+    /// The user's sessions with files: all on this node, and those known on other nodes. Sessions on an unreachable
+    /// node are left out, because they cannot be stopped.
     private List<String> withFilesOf(Owner user) {
         View view = views.current();
         Stream<String> here = view.sessions().values().stream()

@@ -1,8 +1,8 @@
 package org.carrel.home;
 
 import java.io.IOException;
-import java.nio.file.FileStore;
-import java.nio.file.Files;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,171 +15,253 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.HomeLabel.Transfer;
+import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.placement.ReplicaLimits;
 import org.carrel.domain.user.Owner;
 import org.carrel.port.HomeDesk.Answer;
 import org.carrel.port.OtherNode;
 import org.carrel.port.ReplicaDesk;
 import org.carrel.port.ReplicaFiles;
+import org.carrel.port.StoredCopies;
+import org.carrel.port.Troubles;
 import org.carrel.port.Views;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The replicas on this machine: taken from the nodes whose homes they are of, and made homes when such a node is dead.
+/// Receives the transfers of other nodes, and turns a replica into the home when the home is lost or unreachable.
 public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
+    /// How often a transfer compares the contents of all files, which reads the whole home on both nodes.
+    static final Duration VERIFY_EVERY = Duration.ofDays(7);
+
     private static final Logger log = LoggerFactory.getLogger(OwnReplicas.class);
-    private static final int TRANSFERS_MOST = 8;
+    private static final int MAX_TRANSFERS = 8;
     private static final Duration ABANDONED = Duration.ofMinutes(1);
-    private static final Duration END_PATIENCE = Duration.ofSeconds(20);
-    /// a successor waits for this program's end
-    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(1);
-    /// Replicas are renewed each day, so one that is kept on another machine is newer than this by then.
-    private static final Duration REPLACED = Duration.ofDays(3);
+    private static final Duration CANCEL_TIMEOUT = Duration.ofSeconds(20);
+    /// Short, because the next process waits for this one to exit.
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration PRUNE_EVERY = Duration.ofHours(1);
+    /// How long administrators are told about a returned folder.
+    private static final Duration NOTICE_TIME = Duration.ofDays(3);
     private static final DateTimeFormatter MINUTE = DateTimeFormatter.ofPattern("yyyy-MM-dd HH.mm");
 
     private final LocalHomes homes;
+    private final HomeRegistry registry;
+    private final NodeId me;
+    private final StoredCopies copies;
     private final ReplicaFiles files;
     private final ReplicaList list;
-    private final Path disk;
-    private final ReplicaLimits limits;
+    private final StoredReplicas stored;
+    private final DiskReserve reserve;
+    private final long bytesPerSecond;
     private final Views views;
     private final InstantSource time;
+    private final Rounds pruning;
     private final Map<String, IncomingReplica> transfers = new ConcurrentHashMap<>();
     private final Set<Owner> restoring = ConcurrentHashMap.newKeySet();
+    /// The users whose last transfer failed while it was verifying.
+    private final Set<Owner> unverified = ConcurrentHashMap.newKeySet();
 
-    /// @param directory of this package's own files; replicas lie on the same disk
+    private volatile Troubles problems = List::of;
+
+    /// @param directory for the list of replicas; on the same disk as the replicas
     public OwnReplicas(
             LocalHomes homes,
+            NodeId me,
+            StoredCopies copies,
             ReplicaFiles files,
             Path directory,
             ReplicaLimits limits,
             Views views,
             InstantSource time) {
+        this(homes, me, copies, files, directory, limits, DiskReserve.of(directory, limits.freePercent()), views, time);
+    }
+
+    OwnReplicas(
+            LocalHomes homes,
+            NodeId me,
+            StoredCopies copies,
+            ReplicaFiles files,
+            Path directory,
+            ReplicaLimits limits,
+            DiskReserve reserve,
+            Views views,
+            InstantSource time) {
         this.homes = homes;
+        this.registry = homes.registry();
+        this.me = me;
+        this.copies = copies;
         this.files = files;
         this.list = new ReplicaList(directory.resolve("replicas"));
-        this.disk = directory;
-        this.limits = limits;
+        this.stored = new StoredReplicas(registry, copies, files, list, time);
+        this.reserve = reserve;
+        this.bytesPerSecond = limits.bytesPerSecond();
         this.views = views;
         this.time = time;
+        this.pruning = new Rounds("snapshots", "delete old snapshots", PRUNE_EVERY, stored::pruneAll);
+    }
+
+    /// @param ofThisNode the problems that other nodes show to their administrators; must not block
+    public void start(Troubles ofThisNode) {
+        problems = ofThisNode;
+        pruning.start();
     }
 
     @Override
-    public Kept kept() {
+    public Kept kept() throws IOException {
         List<Replica> restored = list.restored().stream()
-                .filter(one -> homes.book().of(one.user()).equals(Optional.of(homes.me())))
+                .filter(one -> registry.isHere(one.user()))
                 .toList();
-        return new Kept(list.replicas(), restored, list.returned(time.instant()), obstacle());
+        return new Kept(stored.replicas(), restored, returned(), obstacle(), problems.present());
+    }
+
+    private List<Returned> returned() {
+        return list.returned(time.instant()).stream()
+                .filter(one -> registry.of(one.user()).isPresent())
+                .toList();
     }
 
     private Optional<String> obstacle() {
-        return files.obstacle().or(this::full);
+        return files.obstacle().or(() -> reserve.obstacle(0));
     }
 
-    private Optional<String> full() {
-        try {
-            FileStore store = Files.getFileStore(disk);
-            return store.getUsableSpace() >= store.getTotalSpace() / 100 * limits.freePercent()
-                    ? Optional.empty()
-                    : Optional.of("less than " + limits.freePercent() + "% of the node's disk space is free");
-        } catch (IOException unknown) {
-            return Optional.of("could not determine the node's free disk space");
-        }
+    StoredReplicas stored() {
+        return stored;
     }
 
     // ---- transfers
 
     @Override
-    public Answer<String> receive(Owner user, NodeId from, boolean rest) {
+    public Answer<String> receive(Offer offer, NodeId from) throws IOException {
         transfers.values().removeIf(one -> {
             boolean isAbandoned = one.silence().compareTo(ABANDONED) > 0;
             if (isAbandoned) one.close();
             return isAbandoned;
         });
-        Optional<String> why = refusal(user, from, rest);
-        if (why.isPresent()) return new Answer.Refused<>(why.get());
-        String name = UUID.randomUUID().toString();
-        transfers.put(name, rest ? rest(user, name(from).orElseThrow()) : replica(user));
-        return new Answer.Done<>(name);
+        Owner user = offer.user();
+        Optional<NodeName> sender = name(from);
+        if (sender.isEmpty() || !maySend(sender.get(), offer))
+            return new Answer.Refused<>("according to the receiving node's records, the home directory of " + user
+                    + " is on another node or belongs to another account");
+        if (transfers.size() >= MAX_TRANSFERS)
+            return new Answer.Refused<>("too many home directories are already being copied to the node");
+        if (restoring.contains(user) || !stored.tryLock(user))
+            return new Answer.Refused<>("the home directory of " + user + " is already being copied");
+        boolean isStarted = false;
+        try {
+            Optional<String> refusal = offer.isReturn() ? obstacle() : prepareReplica(offer);
+            if (refusal.isPresent()) return new Answer.Refused<>(refusal.get());
+            String name = UUID.randomUUID().toString();
+            transfers.put(name, new IncomingReplica(user, (in, out) -> run(offer, sender.get(), in, out)));
+            isStarted = true;
+            return new Answer.Done<>(name);
+        } finally {
+            if (!isStarted) stored.unlock(user);
+        }
     }
 
-    /// Whoever asks gets only its own homes in here.
-    private Optional<String> refusal(Owner user, NodeId from, boolean rest) {
-        Optional<NodeName> home = homes.book().of(user);
-        Optional<NodeName> sender = name(from);
-        if (rest && !home.equals(Optional.of(homes.me())))
-            return Optional.of("the home directory of " + user + " is not on " + homes.me());
-        boolean isTheirs = rest
-                ? list.restored().stream()
-                        .anyMatch(one -> one.user().equals(user) && sender.equals(Optional.of(one.home())))
-                : sender.isPresent() && sender.equals(home);
-        if (!isTheirs)
-            return Optional.of("according to the receiving node's records, the"
-                    + " sending node does not store the home directory of " + user);
-        if (transfers.values().stream().anyMatch(one -> one.user().equals(user)))
-            return Optional.of("the home directory of " + user + " is already being copied");
-        if (transfers.size() >= TRANSFERS_MOST)
-            return Optional.of("too many home directories are already being copied to the node");
-        return obstacle()
-                .or(() -> list.hasRoomFor(user)
+    private boolean maySend(NodeName sender, Offer offer) {
+        Owner user = offer.user();
+        if (!registry.owners().owns(user, offer.label())) return false;
+        if (!offer.isReturn())
+            return !sender.equals(homes.me()) && registry.of(user).equals(Optional.of(sender));
+        // An earlier version does not say whose files it returns, so it must be a former node of this home.
+        return registry.isHere(user)
+                && (offer.label().account().isPresent()
+                        || list.restored().stream()
+                                .anyMatch(one ->
+                                        one.user().equals(user) && one.home().equals(sender)));
+    }
+
+    private Optional<String> prepareReplica(Offer offer) throws IOException {
+        return stored.makeRoomFor(offer.user(), offer.label())
+                .or(this::obstacle)
+                .or(() -> list.hasRoomFor(offer.user())
                         ? Optional.empty()
                         : Optional.of("the node already stores the maximum number of replicas"));
     }
 
     private Optional<NodeName> name(NodeId node) {
+        if (node.equals(me)) return Optional.of(homes.me());
         return views.current().others().values().stream()
                 .filter(other -> other.id().equals(node))
                 .map(OtherNode::name)
                 .findFirst();
     }
 
-    private IncomingReplica replica(Owner user) {
-        NodeName home = homes.book().of(user).orElseThrow();
-        return new IncomingReplica(user, (from, to) -> {
-            Instant began = time.instant();
-            String missing = files.receive(user, limits.bytesPerSecond(), from, to);
-            list.put(new Replica(user, home, began, missing));
-            log.info(
-                    "wrote the replica of a home directory user={} home_node={} took_ms={} missing=\"{}\"",
-                    user,
-                    home,
-                    Duration.between(began, time.instant()).toMillis(),
-                    missing);
-        });
+    private void run(Offer offer, NodeName sender, InputStream in, OutputStream out)
+            throws IOException, InterruptedException {
+        try {
+            if (offer.isReturn()) receiveReturn(offer, sender, in, out);
+            else receiveReplica(offer, sender, in, out);
+        } finally {
+            stored.unlock(offer.user());
+        }
     }
 
-    private IncomingReplica rest(Owner user, NodeName old) {
-        String directory =
-                "from " + old + " " + MINUTE.withZone(ZoneId.systemDefault()).format(time.instant());
-        return new IncomingReplica(user, (from, to) -> {
-            boolean isAnything = files.receiveBeside(user, directory, limits.bytesPerSecond(), from, to);
-            list.hasGiven(
-                    user,
-                    old,
-                    isAnything ? Optional.of(new Returned(user, old, time.instant(), directory)) : Optional.empty());
-            log.info(
-                    "received files from the node that previously stored a"
-                            + " user's home directory user={} from={} files_differ={}",
-                    user,
-                    old,
-                    isAnything);
-        });
+    private void receiveReplica(Offer offer, NodeName sender, InputStream in, OutputStream out)
+            throws IOException, InterruptedException {
+        Owner user = offer.user();
+        Instant started = time.instant();
+        HomeLabel label = offer.label()
+                .with(registry.owners().current(user).orElseThrow())
+                .with(new Transfer(sender, started, verifiedAt(user, started), ""));
+        files.receive(user, label, bytesPerSecond, in, out);
+        unverified.remove(user);
+        StoredCopy replica = stored.refresh(user);
+        log.info(
+                "wrote the replica of a home directory user={} home_node={} took_ms={} missing=\"{}\"",
+                user,
+                sender,
+                Duration.between(started, time.instant()).toMillis(),
+                replica.label().transfer().map(Transfer::missing).orElse(""));
+        stored.prune(user);
+    }
+
+    /// Returns `now` if this transfer is to verify the replica. After a verification has failed, the next transfer is
+    /// an ordinary one, so that a home that is too large to verify is still replicated.
+    private Instant verifiedAt(Owner user, Instant now) {
+        // The replicas of an earlier version are first verified after a week, and not all during the upgrade.
+        Optional<Instant> last = stored.of(user)
+                .map(replica ->
+                        replica.label().transfer().map(Transfer::verified).orElse(replica.at()));
+        boolean isDue = last.map(at -> !now.isBefore(at.plus(VERIFY_EVERY))).orElse(true);
+        return last.isEmpty() || isDue && unverified.add(user) ? now : last.get();
+    }
+
+    private void receiveReturn(Offer offer, NodeName sender, InputStream in, OutputStream out)
+            throws IOException, InterruptedException {
+        Owner user = offer.user();
+        if (!registry.owners()
+                .owns(user, copies.find(user, StoredCopy.Kind.HOME).label()))
+            throw new IOException("the home directory of " + user + " still belongs to another account");
+        NodeName origin = offer.label().transfer().map(Transfer::from).orElse(sender);
+        Optional<String> folder =
+                files.receiveBeside(user, folderName(origin, time.instant()), bytesPerSecond, in, out);
+        list.hasGiven(user, sender, folder.map(name -> new Returned(user, origin, time.instant(), name)));
+        log.info(
+                "received the files of a user's former home user={} from={} files_differ={}",
+                user,
+                sender,
+                folder.isPresent());
+    }
+
+    static String folderName(NodeName origin, Instant now) {
+        return "from " + origin + " " + MINUTE.withZone(ZoneId.systemDefault()).format(now);
     }
 
     @Override
     public void write(String transfer, byte[] bytes) throws IOException {
-        IncomingReplica known = known(transfer);
-        Optional<String> full = full();
-        if (full.isPresent()) known.fail(full.get());
-        known.write(bytes);
+        checked(transfer).write(bytes);
     }
 
     @Override
     public Piece read(String transfer) throws IOException {
-        IncomingReplica known = known(transfer);
+        IncomingReplica known = checked(transfer);
         boolean isOver = true;
         try {
             Piece piece = known.read();
@@ -190,58 +272,62 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
         }
     }
 
-    private IncomingReplica known(String transfer) throws IOException {
+    /// Finds a transfer, and cancels it if the disk has become too full.
+    private IncomingReplica checked(String transfer) throws IOException {
         IncomingReplica known = transfers.get(transfer);
         if (known == null) throw new IOException("the transfer no longer exists on this node");
+        reserve.obstacle(known.receivedBytes()).ifPresent(known::fail);
         return known;
     }
 
-    // ---- the day on which they are needed
+    // ---- replicas that become homes
 
     @Override
     public Answer<Replica> restore(Owner user) throws IOException, InterruptedException {
-        return restore(user, false);
+        Optional<NodeName> home = registry.of(user);
+        if (registry.isHere(user))
+            return new Answer.Refused<>("the home directory of " + user + " is already on " + homes.me());
+        if (home.map(views.current().others()::get)
+                .filter(other -> other.state() != OtherNode.State.UNREACHABLE)
+                .isPresent())
+            return new Answer.Refused<>("the home directory of " + user + " is on " + home.orElseThrow()
+                    + ", which is reachable; to move the home, use carrel home move");
+        return promote(user);
     }
 
     @Override
     public Answer<Replica> recover(Owner user, NodeId from) throws IOException, InterruptedException {
         Optional<NodeName> sender = name(from);
-        if (sender.isEmpty() || !sender.equals(homes.book().of(user)))
+        if (sender.isEmpty() || !sender.equals(registry.of(user)))
             return new Answer.Refused<>("only the node that stores the home directory of " + user + " can recover it");
-        return restore(user, true);
+        return promote(user);
     }
 
-    private Answer<Replica> restore(Owner user, boolean isLost) throws IOException, InterruptedException {
-        // a second click would set aside what the first one has restored
+    /// Makes the replica the user's home.
+    Answer<Replica> promote(Owner user) throws IOException, InterruptedException {
         if (!restoring.add(user))
             return new Answer.Refused<>("the home directory is being restored from its replica; try again in a minute");
         try {
-            return restoreOnce(user, isLost);
+            // A transfer from a node that has just failed would hold the lock until it is abandoned.
+            for (IncomingReplica one : transfers.values()) if (one.user().equals(user)) one.end(CANCEL_TIMEOUT);
+            if (!stored.tryLock(user))
+                return new Answer.Refused<>("the replica is being updated; try again in a minute");
+            try {
+                return promoteLocked(user);
+            } finally {
+                stored.unlock(user);
+            }
         } finally {
             restoring.remove(user);
         }
     }
 
-    private Answer<Replica> restoreOnce(Owner user, boolean isLost) throws IOException, InterruptedException {
-        Optional<NodeName> home = homes.book().of(user);
-        Optional<Replica> replica = list.of(user);
+    private Answer<Replica> promoteLocked(Owner user) throws IOException, InterruptedException {
+        stored.refresh(user);
+        Optional<Replica> replica = stored.of(user);
         if (replica.isEmpty())
             return new Answer.Refused<>("the home directory of " + user + " has no replica on " + homes.me());
-        if (home.equals(Optional.of(homes.me())))
-            return new Answer.Refused<>("the home directory of " + user + " is already on " + homes.me());
-        if (!isLost
-                && home.map(views.current().others()::get)
-                        .filter(other -> other.state() != OtherNode.State.UNREACHABLE)
-                        .isPresent())
-            return new Answer.Refused<>("the home directory of " + user + " is on " + home.get()
-                    + ", which is reachable; to move the home, use carrel home move");
-        // one that was under way when the machine died would be waited for
-        for (IncomingReplica one : transfers.values())
-            if (one.user().equals(user) && !one.end(END_PATIENCE))
-                return new Answer.Refused<>("the replica is being updated; try again in a minute");
-        files.restore(user);
-        // from here on it is the home, whatever can be written down
-        homes.restored(user);
+        homes.replaceDirectory(user, copies, () -> files.restore(user));
         list.becomesHome(replica.get());
         log.info(
                 "restored a home directory from its replica user={} from={} replica_time={}",
@@ -251,38 +337,40 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
         return new Answer.Done<>(replica.get());
     }
 
-    /// What is still to come into the homes of other nodes comes here when they go on here.
-    /// @param answers of those nodes
-    void learn(Map<NodeName, Kept> answers) throws IOException {
-        HomeLocations book = homes.book();
-        for (Map.Entry<NodeName, Kept> one : answers.entrySet())
-            list.learn(
-                    user -> book.of(user).equals(Optional.of(one.getKey())),
-                    one.getValue().restored());
-    }
-
-    /// Discards what helps nobody: replicas beside the home itself, and those that were long ago replaced by one of
-    /// another machine.
-    /// @param others what other nodes keep
-    void tidy(List<Kept> others) throws IOException {
-        for (Replica replica : list.replicas()) {
-            boolean isHere = homes.book().of(replica.user()).equals(Optional.of(homes.me()));
-            boolean isReplaced = others.stream()
-                    .flatMap(kept -> kept.of(replica.user()).stream())
-                    .anyMatch(other -> other.at().isAfter(replica.at().plus(REPLACED)));
-            if (!isHere && !isReplaced) continue;
-            list.remove(replica.user());
-            files.discard(replica.user());
-            log.info("deleted the replica of a home directory user={} home_node={}", replica.user(), replica.home());
+    /// Takes note of the restored homes on other nodes.
+    void learn(Map<NodeName, Kept> responses) throws IOException {
+        for (Map.Entry<NodeName, Kept> each : responses.entrySet()) {
+            Predicate<Owner> isThere = user -> registry.of(user).equals(Optional.of(each.getKey()));
+            list.learn(isThere, each.getValue().restored());
+            for (Replica restored : each.getValue().restored())
+                if (restored.home().equals(homes.me()) && isThere.test(restored.user()))
+                    homes.formerHomes().add(restored.user());
         }
     }
 
-    /// Breaks off what comes in, and waits until nothing touches the replicas any more.
+    /// Tells administrators which users have two sets of files.
+    List<Troubles.Trouble> returnedFiles() {
+        HomeProblems notices = new HomeProblems();
+        for (Returned folder : returned())
+            if (folder.at().plus(NOTICE_TIME).isAfter(time.instant()))
+                notices.put(
+                        folder.user(),
+                        new HomeProblems.Problem(
+                                "the files of ",
+                                " differed between " + folder.from() + " and " + homes.me() + ". The files from "
+                                        + folder.from() + " are now in a folder in the home directory on " + homes.me(),
+                                "Ask the users to check the folder whose name starts with \"from " + folder.from()
+                                        + "\". This notice disappears after three days"));
+        return notices.present();
+    }
+
+    /// Cancels the incoming transfers, and waits briefly until they no longer touch the replicas.
     @Override
     public void close() {
+        pruning.close();
         transfers.values().forEach(IncomingReplica::close);
         try {
-            for (IncomingReplica one : transfers.values()) one.end(CLOSE_PATIENCE);
+            for (IncomingReplica one : transfers.values()) one.end(CLOSE_TIMEOUT);
         } catch (InterruptedException hurry) {
             Thread.currentThread().interrupt();
         }

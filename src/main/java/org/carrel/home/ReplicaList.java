@@ -7,11 +7,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.Owner;
@@ -21,22 +23,21 @@ import org.carrel.port.ReplicaDesk.Returned;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Which replicas are on this machine, and which machines were silent when a home went on elsewhere from a replica:
-/// what
-/// only they have is still to come. Every node knows this of every home, since a home may have to go on here tomorrow.
-/// On disk, one a line:
+/// Lists the replicas on this node, the homes that were restored from a replica, and the folders that were returned to
+/// users. The file has one entry on each line:
 ///
-///     replica <user> <home> <time in ms> <what is missing>
-///     restored <user> <home until then> <time in ms>
-///     returned <user> <home until then> <time in ms> <folder with what differed there>
+///     replica <user> <home's node> <time in ms> <missing files>
+///     restored <user> <former node> <time in ms>
+///     returned <user> <former node> <time in ms> <folder>
 ///
-/// A replica that is not in it is incomplete, and of no use to anybody.
+/// The disk has the last word about replicas: see `reconcile`. Their lines describe the replicas that an earlier
+/// version left without a label, and let that version find the replicas if an upgrade fails.
 final class ReplicaList {
     private static final Logger log = LoggerFactory.getLogger(ReplicaList.class);
     private static final String REPLICA = "replica";
     private static final String RESTORED = "restored";
     private static final String RETURNED = "returned";
-    /// So long users are told of files that came back.
+    /// How long users are told about a returned folder.
     private static final Duration TOLD = Duration.ofDays(14);
 
     private final Path file;
@@ -44,7 +45,7 @@ final class ReplicaList {
     private final Map<Owner, List<Replica>> restored = new TreeMap<>();
     private final Map<Owner, Returned> returned = new TreeMap<>();
 
-    /// Begins empty when it can't be read: replicas are made anew.
+    /// Starts empty if the file cannot be read.
     ReplicaList(Path file) {
         this.file = file;
         if (Files.notExists(file)) return;
@@ -52,8 +53,8 @@ final class ReplicaList {
             Files.readAllLines(file).forEach(this::read);
         } catch (IOException unreadable) {
             log.error(
-                    "could not read the list of home directory replicas, so the"
-                            + " replicas will be created again file={} cause={}",
+                    "could not read the list of home directory replicas, so"
+                            + " replicas without a label will be created again file={} cause={}",
                     file,
                     unreadable.toString());
         }
@@ -84,7 +85,7 @@ final class ReplicaList {
         all.add(begun);
     }
 
-    /// Replicas with which a home went on, each with the machine it was on until then.
+    /// The replicas that became homes, each with the home's former node.
     synchronized List<Replica> restored() {
         return restored.values().stream().flatMap(List::stream).toList();
     }
@@ -99,8 +100,9 @@ final class ReplicaList {
         return Optional.ofNullable(replicas.get(user));
     }
 
-    /// @param isThere whose homes are on the node that says it
-    /// @param said    its `restored`
+    /// Every node keeps these entries for all homes, because a home may be restored again on any node.
+    /// @param isThere whether a user's home is on the reporting node
+    /// @param said    that node's `restored`
     synchronized void learn(Predicate<Owner> isThere, List<Replica> said) throws IOException {
         List<Replica> before = restored();
         restored.keySet().removeIf(isThere);
@@ -113,31 +115,43 @@ final class ReplicaList {
         return replicas.containsKey(user) || replicas.size() < HomeLocations.MOST;
     }
 
-    synchronized void put(Replica replica) throws IOException {
-        replicas.put(replica.user(), replica);
-        write();
-    }
-
-    synchronized void remove(Owner user) throws IOException {
-        if (replicas.remove(user) != null) write();
+    /// Makes the list agree with these directories. A replica whose directory is missing is no replica, whatever a
+    /// list from a backup says.
+    /// @param isComplete `onDisk` has every replica on this node
+    synchronized void reconcile(List<StoredCopy> onDisk, boolean isComplete) {
+        Map<Owner, Replica> before = new HashMap<>(replicas);
+        if (isComplete) replicas.clear();
+        for (StoredCopy copy : onDisk) {
+            replicas.remove(copy.user());
+            boolean isEmpty = copy.content() == StoredCopy.Content.EMPTY;
+            if (copy.exists())
+                copy.label()
+                        .transfer()
+                        .map(last -> new Replica(copy.user(), last.from(), last.at(), last.missing()))
+                        .or(() -> Optional.ofNullable(before.get(copy.user())))
+                        .ifPresent(it -> replicas.put(
+                                it.user(),
+                                new Replica(it.user(), it.home(), it.at(), it.missing(), copy.label(), isEmpty)));
+        }
+        if (!replicas.equals(before)) writeIfPossible();
     }
 
     synchronized void becomesHome(Replica replica) {
         replicas.remove(replica.user());
-        add(replica);
+        add(new Replica(replica.user(), replica.home(), replica.at(), replica.missing()));
+        writeIfPossible();
+    }
+
+    private void writeIfPossible() {
         try {
             write();
         } catch (IOException full) {
-            log.error(
-                    "a home directory was restored, but the record of the restore could not be"
-                            + " saved to disk and will be lost when Carrel restarts user={} cause={}",
-                    replica.user(),
-                    full.toString());
+            log.error("could not save the list of home directory replicas file={} cause={}", file, full.toString());
         }
     }
 
-    /// Nothing is to come from an old machine any more.
-    /// @param differed what it had and the home hadn't
+    /// Records that a former node has returned its files.
+    /// @param differed the folder, if any file differed
     synchronized void hasGiven(Owner user, NodeName old, Optional<Returned> differed) throws IOException {
         differed.ifPresent(one -> returned.put(user, one));
         restored.getOrDefault(user, new ArrayList<>())

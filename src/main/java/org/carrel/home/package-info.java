@@ -1,4 +1,8 @@
-/// Where users' files are when every machine has its own disk, and how they move from one machine to another.
-/// `LocalHomes` answers for placements; who has whose files is told from node to node by `HomeGossip`.
-/// `Replicator` keeps a second copy of each home on another machine.
+/// Where users' files are, how they move, and how they survive the loss of a disk (ADR 18). The decisions are in
+/// `domain.home`.
+///
+/// * `HomeRegistry` knows each home's node, and `LocalHomes` answers for placements.
+/// * `OwnDesk` moves homes.
+/// * `Replicator` checks this node's homes and sends them. `OwnReplicas` receives and stores the replicas of others.
+/// * `HomeCaretaker` sets aside the copies that are in the wrong place or whose account is gone, and returns them.
 package org.carrel.home;

@@ -1,6 +1,7 @@
 package org.carrel.legacy;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import org.carrel.domain.machine.NodeId;
 
@@ -29,5 +30,10 @@ public interface LegacyCall<Q, A> {
         /// Merges the answer into the store.
         /// @return whether to ask again at once
         boolean receive(A answer) throws IOException;
+
+        /// How long to wait after an answer, for a call that does not wait for changes itself.
+        default Duration pause() {
+            return Duration.ZERO;
+        }
     }
 }

@@ -55,7 +55,9 @@ public final class NodeAnswers {
                                 hindered(answer, homes.obstacle(look.ask().key())))
                         .map(PlacementReply.OfAgent::new);
             case PlacementCall.Reserve reserve ->
-                homes.beginning(reserve.key(), () -> reserve(reserve)).map(PlacementReply.OfAgent::new);
+                homes.awaitChecked(reserve.key())
+                        ? homes.beginning(reserve.key(), () -> reserve(reserve)).map(PlacementReply.OfAgent::new)
+                        : Optional.empty();
             case PlacementCall.Withdraw withdraw -> agent.answer(withdraw).map(PlacementReply.OfAgent::new);
         };
     }

@@ -15,6 +15,7 @@ public interface HomeDesk {
     /// Most bytes of a piece.
     int PIECE = 1 << 20;
 
+    /// The locations of the present users' homes, as this node knows them.
     HomeLocations book() throws IOException, InterruptedException;
 
     /// To the node that is to be the home: fetch the files.

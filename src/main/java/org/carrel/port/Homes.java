@@ -9,6 +9,12 @@ public interface Homes {
     /// For a placement: where a session of this key has to be.
     HomeLocation of(SessionKey key);
 
+    /// Waits briefly until this node has compared the user's home with its replicas.
+    /// @return false if the caller must ask again
+    default boolean awaitChecked(SessionKey key) throws InterruptedException {
+        return true;
+    }
+
     /// Why this node can't begin it: its user's files are elsewhere, or on their way. A sentence.
     Optional<String> obstacle(SessionKey key);
 

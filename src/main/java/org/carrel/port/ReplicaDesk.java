@@ -4,30 +4,39 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
 import org.carrel.port.HomeDesk.Answer;
 
-/// One node's part in replicas of users' homes: this one's own, or another's through its door. All of it may block.
+/// One node's part in the replicas of users' homes, either this node's or another's. Every method may block.
 ///
-/// The home's node asks another one to `receive`, and then carries the bytes between `ReplicaFiles` at both ends: what
-/// its own end says it gives to `write`, and what the other end says it fetches by `read`, until that says the end.
+/// The sending node calls `receive`, and then carries the bytes between the `ReplicaFiles` at both ends. It passes its
+/// own end's output to `write`, and calls `read` for the other end's output until the transfer is finished.
 public interface ReplicaDesk {
-    /// Most bytes of a `write` or `read`.
+    /// The maximum number of bytes in a `write` or a `read`.
     int PIECE = 512 << 10;
 
     Kept kept() throws IOException, InterruptedException;
 
-    /// @param replicas here
-    /// @param restored replicas with which homes that are here now went on, for what is on their old machines only
-    /// @param returned files that came into homes here when such a machine was back, lately
-    /// @param full     why no new ones are taken. A sentence
-    record Kept(List<Replica> replicas, List<Replica> restored, List<Returned> returned, Optional<String> full) {
+    /// @param replicas the replicas on this node's disk
+    /// @param restored the replicas that became homes on this node, while their former nodes may have more files.
+    ///                 Nodes with an earlier version return their files only if they find themselves here
+    /// @param returned the folders that homes on this node have received recently
+    /// @param full     why this node accepts no transfer, as a sentence
+    /// @param problems with this node's homes, for administrators
+    record Kept(
+            List<Replica> replicas,
+            List<Replica> restored,
+            List<Returned> returned,
+            Optional<String> full,
+            List<Troubles.Trouble> problems) {
         public Kept {
             replicas = List.copyOf(replicas);
             restored = List.copyOf(restored);
             returned = List.copyOf(returned);
+            problems = List.copyOf(problems);
         }
 
         public Optional<Replica> of(Owner user) {
@@ -35,20 +44,28 @@ public interface ReplicaDesk {
         }
     }
 
-    /// @param home    the node it came from
-    /// @param at      when its transfer began, by the clock of the node that keeps it
-    /// @param missing what could not be read there, in a few words; mostly empty
-    record Replica(Owner user, NodeName home, Instant at, String missing) {}
+    /// @param home    the node that sent it
+    /// @param at      when its transfer started, by the clock of the node that stores it
+    /// @param missing which files could not be read; usually empty
+    record Replica(Owner user, NodeName home, Instant at, String missing, HomeLabel label, boolean isEmpty) {
+        /// As earlier versions describe a replica.
+        public Replica(Owner user, NodeName home, Instant at, String missing) {
+            this(user, home, at, missing, HomeLabel.NONE, false);
+        }
+    }
 
-    /// @param from   the home until its machine fell silent
-    /// @param folder in the user's home, with what differed there
+    /// @param from   the node on which the files were written
+    /// @param folder in the user's home, with the files that differed
     record Returned(Owner user, NodeName from, Instant at, String folder) {}
 
-    /// Begins a transfer. Ends by itself when nobody asks for it in a minute.
-    /// @param from who asks, as its certificate says
-    /// @param rest false: a replica of the home; true: what its old machine has and the home here doesn't
-    /// @return the name of the transfer, or why not
-    Answer<String> receive(Owner user, NodeId from, boolean rest) throws IOException, InterruptedException;
+    /// @param label    `HomeLabel.NONE` if the sender runs an earlier version
+    /// @param isReturn false to update the replica; true to add the files that differ to the home, in a new folder
+    record Offer(Owner user, HomeLabel label, boolean isReturn) {}
+
+    /// Starts a transfer. The transfer is canceled if the sender makes no call for a minute.
+    /// @param from the caller, according to its certificate
+    /// @return the name of the transfer, or the reason for a refusal
+    Answer<String> receive(Offer offer, NodeId from) throws IOException, InterruptedException;
 
     void write(String transfer, byte[] bytes) throws IOException, InterruptedException;
 
@@ -62,7 +79,7 @@ public interface ReplicaDesk {
     /// The replica here becomes the home, when the home's machine is out of reach.
     Answer<Replica> restore(Owner user) throws IOException, InterruptedException;
 
-    /// Makes the replica on this node the home, because the home's own node has lost its files.
+    /// Makes the replica on this node the home, because the home is missing, empty or older on its own node.
     /// @param from the caller, according to its certificate; only the home's node may ask
     Answer<Replica> recover(Owner user, NodeId from) throws IOException, InterruptedException;
 }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.port.HomeDesk;
 import org.carrel.port.HomeDesk.Answer;
@@ -25,10 +26,7 @@ final class HomeWords {
 
         static Book of(HomeLocations book) {
             return new Book(book.entries().entrySet().stream()
-                    .map(one -> new Line(
-                            one.getKey().value(),
-                            one.getValue().node().value(),
-                            one.getValue().version()))
+                    .map(one -> Line.of(one.getKey(), one.getValue()))
                     .toList());
         }
 
@@ -41,14 +39,28 @@ final class HomeWords {
         }
     }
 
-    record Line(String user, String node, long version) {
+    /// @param account absent if the sender runs an earlier version, or if the owner is not a person
+    record Line(
+            String user,
+            String node,
+            long version,
+            @Nullable String account) {
         Line {
             Wire.must(user, "user");
             Wire.must(node, "node");
         }
 
+        static Line of(Owner user, HomeLocations.Entry entry) {
+            return new Line(
+                    user.value(),
+                    entry.node().value(),
+                    entry.version(),
+                    entry.account().map(AccountId::value).orElse(null));
+        }
+
         HomeLocations.Entry entry() {
-            return new HomeLocations.Entry(new NodeName(node), version);
+            return new HomeLocations.Entry(
+                    new NodeName(node), version, Optional.ofNullable(account).map(AccountId::new));
         }
     }
 

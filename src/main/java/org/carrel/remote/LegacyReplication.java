@@ -60,10 +60,13 @@ public final class LegacyReplication implements AutoCloseable {
         LegacyCall.Poll<Q, A> poll = call.poll().orElseThrow();
         return new EachDoor.Talk() {
             private boolean unknown;
+            private boolean hasAsked;
 
             @Override
             public boolean next() throws IOException, InterruptedException {
                 if (unknown) Thread.sleep(UNKNOWN_CALL_RETRY);
+                else if (hasAsked) Thread.sleep(poll.pause());
+                hasAsked = true;
                 while (legacyPeers.doors().contains(peer)) {
                     Optional<A> answer = ask(peer, row, poll.nextQuestion());
                     unknown = answer.isEmpty();

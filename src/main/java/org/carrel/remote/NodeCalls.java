@@ -14,6 +14,7 @@ import org.carrel.legacy.LegacyApps;
 import org.carrel.legacy.LegacyCourses;
 import org.carrel.legacy.LegacyCredentials;
 import org.carrel.legacy.LegacyCursor;
+import org.carrel.legacy.LegacyHomes;
 import org.carrel.legacy.LegacyNotice;
 import org.carrel.legacy.LegacyRevokedNodes;
 import org.carrel.legacy.LegacyUsers;
@@ -169,8 +170,10 @@ final class NodeCalls {
 
     // users' homes
 
-    static final NodeCall<Nothing, HomeWords.Book> HOME_BOOK =
-            row("/v1/home/book", ANY, ANY, Nothing.class, HomeWords.Book.class, NodeServer::homeBook);
+    static final NodeCall<LegacyHomes.Request, LegacyHomes.Book> HOME_BOOK =
+            legacy(LegacyHomes.PATH, ANY, ANY, LegacyHomes.Request.class, LegacyHomes.Book.class);
+    static final NodeCall<Nothing, HomeWords.Book> HOME_LOCATIONS =
+            row("/v1/home/locations", ANY, ANY, Nothing.class, HomeWords.Book.class, NodeServer::homeBook);
     static final NodeCall<HomeWords.Fetch, HomeWords.MaybeMove> HOME_FETCH = row(
             "/v1/home/fetch",
             GATEWAYS,

@@ -207,8 +207,7 @@ public final class NodeServer implements Calls, AutoCloseable {
     }
 
     ReplicaWords.Receiving replicaReceive(Peer peer, ReplicaWords.Receive asked) throws InterruptedException {
-        return replicas(
-                desk -> ReplicaWords.Receiving.of(desk.receive(Owner.parse(asked.user()), peer.node(), asked.rest())));
+        return replicas(desk -> ReplicaWords.Receiving.of(desk.receive(asked.offer(), peer.node())));
     }
 
     Nothing replicaWrite(Peer peer, ReplicaWords.Write asked) throws InterruptedException {

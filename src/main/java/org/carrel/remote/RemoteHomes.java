@@ -23,7 +23,7 @@ final class RemoteHomes implements HomeDesk {
 
     @Override
     public HomeLocations book() throws IOException, InterruptedException {
-        return node.ask(NodeCalls.HOME_BOOK, new Words.Nothing(), PATIENCE, HomeWords.Book::book);
+        return node.ask(NodeCalls.HOME_LOCATIONS, new Words.Nothing(), PATIENCE, HomeWords.Book::book);
     }
 
     @Override
@@ -31,7 +31,7 @@ final class RemoteHomes implements HomeDesk {
         return node.ask(
                 NodeCalls.HOME_FETCH,
                 new HomeWords.Fetch(user.value(), files),
-                PATIENCE,
+                PIECE_PATIENCE,
                 answer -> answer.present()
                         .<Answer<Move>>map(Answer.Done::new)
                         .orElseGet(() -> new Answer.Refused<>(why(answer.refused()))));
@@ -59,10 +59,7 @@ final class RemoteHomes implements HomeDesk {
 
     @Override
     public void arrived(Owner user, HomeLocations.Entry home) throws IOException, InterruptedException {
-        node.call(
-                NodeCalls.HOME_ARRIVED,
-                new HomeWords.Line(user.value(), home.node().value(), home.version()),
-                PATIENCE);
+        node.call(NodeCalls.HOME_ARRIVED, HomeWords.Line.of(user, home), PATIENCE);
     }
 
     private static String why(@Nullable String refused) {

@@ -9,7 +9,6 @@ import org.carrel.port.ReplicaDesk;
 
 /// Another node's part in replicas of homes.
 record RemoteReplicas(RemoteNode node) implements ReplicaDesk {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
     /// a disk may be slow
     private static final Duration DISK_PATIENCE = Duration.ofSeconds(60);
 
@@ -21,9 +20,9 @@ record RemoteReplicas(RemoteNode node) implements ReplicaDesk {
 
     /// Who asks is known by this node's certificate.
     @Override
-    public Answer<String> receive(Owner user, NodeId from, boolean rest) throws IOException, InterruptedException {
+    public Answer<String> receive(Offer offer, NodeId from) throws IOException, InterruptedException {
         ReplicaWords.Receiving receiving =
-                node.call(NodeCalls.REPLICA_RECEIVE, new ReplicaWords.Receive(user.value(), rest), PATIENCE);
+                node.call(NodeCalls.REPLICA_RECEIVE, ReplicaWords.Receive.of(offer), DISK_PATIENCE);
         String transfer = receiving.transfer();
         return transfer == null
                 ? new Answer.Refused<>(String.valueOf(receiving.refused()))

@@ -4,18 +4,27 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.Owner;
 import org.carrel.port.HomeDesk.Answer;
 import org.carrel.port.ReplicaDesk;
+import org.carrel.port.Troubles;
 import org.jspecify.annotations.Nullable;
 
 /// The calls about replicas of homes, as JSON.
 final class ReplicaWords {
     private ReplicaWords() {}
 
-    record Replica(String user, String home, Instant at, String missing) {
+    /// @param label as `HomeLabel.text`; earlier versions send none
+    record Replica(
+            String user,
+            String home,
+            Instant at,
+            String missing,
+            @Nullable String label,
+            boolean empty) {
         Replica {
             Wire.must(user, "user");
             Wire.must(home, "home");
@@ -24,11 +33,17 @@ final class ReplicaWords {
         }
 
         static Replica of(ReplicaDesk.Replica replica) {
-            return new Replica(replica.user().value(), replica.home().value(), replica.at(), replica.missing());
+            return new Replica(
+                    replica.user().value(),
+                    replica.home().value(),
+                    replica.at(),
+                    replica.missing(),
+                    replica.label().text(),
+                    replica.isEmpty());
         }
 
         ReplicaDesk.Replica replica() {
-            return new ReplicaDesk.Replica(Owner.parse(user), new NodeName(home), at, missing);
+            return new ReplicaDesk.Replica(Owner.parse(user), new NodeName(home), at, missing, labelOf(label), empty);
         }
     }
 
@@ -54,7 +69,8 @@ final class ReplicaWords {
             List<Replica> replicas,
             List<Replica> restored,
             List<Returned> returned,
-            @Nullable String full) {
+            @Nullable String full,
+            @Nullable List<Problem> problems) {
         Kept {
             Wire.must(replicas, "replicas");
             Wire.must(restored, "restored");
@@ -66,7 +82,10 @@ final class ReplicaWords {
                     kept.replicas().stream().map(Replica::of).toList(),
                     kept.restored().stream().map(Replica::of).toList(),
                     kept.returned().stream().map(Returned::of).toList(),
-                    kept.full().orElse(null));
+                    kept.full().orElse(null),
+                    kept.problems().stream()
+                            .map(one -> new Problem(one.what(), one.next()))
+                            .toList());
         }
 
         ReplicaDesk.Kept kept() {
@@ -76,13 +95,41 @@ final class ReplicaWords {
                     replicas.stream().map(Replica::replica).toList(),
                     restored.stream().map(Replica::replica).toList(),
                     returned.stream().map(Returned::returned).toList(),
-                    Optional.ofNullable(full));
+                    Optional.ofNullable(full),
+                    problems == null
+                            ? List.of()
+                            : problems.stream()
+                                    .limit(Troubles.MOST)
+                                    .map(one -> new Troubles.Trouble("files", one.what(), one.next()))
+                                    .toList());
         }
     }
 
-    record Receive(String user, boolean rest) {
+    record Problem(String what, String next) {
+        Problem {
+            Wire.must(what, "what");
+            Wire.must(next, "next");
+        }
+    }
+
+    private static HomeLabel labelOf(@Nullable String text) {
+        return text == null ? HomeLabel.NONE : HomeLabel.parse(text);
+    }
+
+    /// @param rest  as `Offer.isReturn`
+    /// @param label as `HomeLabel.text`; earlier versions send none
+    record Receive(String user, boolean rest, @Nullable String label) {
         Receive {
             Wire.must(user, "user");
+        }
+
+        static Receive of(ReplicaDesk.Offer offer) {
+            return new Receive(
+                    offer.user().value(), offer.isReturn(), offer.label().text());
+        }
+
+        ReplicaDesk.Offer offer() {
+            return new ReplicaDesk.Offer(Owner.parse(user), labelOf(label), rest);
         }
     }
 

@@ -1,11 +1,16 @@
 package org.carrel.server;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.carrel.agent.Agent;
 import org.carrel.config.Settings;
 import org.carrel.domain.app.AppId;
@@ -13,102 +18,158 @@ import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.placement.ReplicaLimits;
 import org.carrel.domain.session.Session;
-import org.carrel.home.HomeGossip;
+import org.carrel.home.HomeCaretaker;
+import org.carrel.home.HomeRecord;
+import org.carrel.home.HomeRegistry;
 import org.carrel.home.LocalHomes;
+import org.carrel.home.OtherNodesHomeProblems;
 import org.carrel.home.OwnDesk;
 import org.carrel.home.OwnReplicas;
 import org.carrel.home.Replicator;
-import org.carrel.launch.Launcher;
+import org.carrel.launch.process.ProcessLauncher;
+import org.carrel.legacy.LegacyBridge;
+import org.carrel.legacy.LegacyHomes;
+import org.carrel.port.Accounts;
 import org.carrel.port.AppCatalog;
 import org.carrel.port.HomeDesk;
-import org.carrel.port.HomeFiles;
 import org.carrel.port.Homes;
 import org.carrel.port.Nodes;
 import org.carrel.port.ReplicaDesk;
 import org.carrel.port.ReplicaFiles;
 import org.carrel.port.Troubles;
 import org.carrel.port.Views;
+import org.carrel.store.ReplicatedStore;
 
-/// Users' homes on this node: of this machine's own, unless the settings say that all machines share them.
+/// Opens this node's parts for users' homes. Every node has its own homes, unless the settings say that they are
+/// shared.
 final class HomeSide implements AutoCloseable {
+    /// Between the caretaker's rounds where nothing is replicated. A change of an account starts a round at once.
+    private static final Duration CARETAKER_INTERVAL = Duration.ofMinutes(1);
+
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private final Settings settings;
+    private final Accounts accounts;
+    private final HomeRegistry registry;
+    private final LegacyHomes legacyHomes;
     private final Optional<LocalHomes> local;
     private Optional<HomeDesk> desk = Optional.empty();
-    private Optional<ReplicaDesk> replicas = Optional.empty();
+    private Optional<OwnReplicas> replicas = Optional.empty();
     private Troubles troubles = List::of;
 
-    /// @param copied the disk came from another machine, whose homes these are not
-    static HomeSide open(Settings settings, boolean copied, AppCatalog appCatalog, KindRegistry plugIns)
+    /// @param isCopied the disk is a copy of another node's disk
+    HomeSide(
+            Settings settings,
+            boolean isCopied,
+            ReplicatedStore store,
+            LegacyBridge legacy,
+            Accounts accounts,
+            Predicate<AppId> keepsFiles)
             throws IOException {
-        if (settings.sharedHomes().isPresent()) return new HomeSide(Optional.empty());
-        return new HomeSide(Optional.of(LocalHomes.open(
-                Launchers.homeDirectory(settings),
-                settings.node().name(),
-                copied,
-                app -> keepsFiles(appCatalog, plugIns, app))));
+        this.settings = settings;
+        this.accounts = accounts;
+        this.registry = new HomeRegistry(settings.node().name(), store, accounts);
+        this.legacyHomes = new LegacyHomes(registry);
+        legacy.add(legacyHomes);
+        if (settings.sharedHomes().isPresent()) local = Optional.empty();
+        else {
+            registry.followRenames(Launchers.homeDirectory(settings), isCopied);
+            local = Optional.of(new LocalHomes(registry, keepsFiles));
+            local.get().setStarting(true);
+        }
     }
 
-    private HomeSide(Optional<LocalHomes> local) {
-        this.local = local;
-    }
-
-    private static boolean keepsFiles(AppCatalog appCatalog, KindRegistry plugIns, AppId app) {
-        return appCatalog
+    static Predicate<AppId> keepsFiles(AppCatalog appCatalog, KindRegistry plugIns) {
+        return app -> appCatalog
                 .find(app)
                 .map(entry -> plugIns.keepsFiles(entry.app()))
                 .orElse(false);
+    }
+
+    /// Reads the locations of homes from a state directory that no server is using, whichever version wrote it.
+    static HomeLocations storedLocations(Settings settings) throws IOException {
+        Map<String, HomeRecord> records = new HashMap<>();
+        try (ReplicatedStore store = ReplicatedStore.open(StateDirectory.STORE.in(settings), InstantSource.system())) {
+            records.putAll(store.map(HomeRecord.TYPE).all());
+        }
+        LegacyHomes.storedIn(settings.stateDirectory())
+                .entries()
+                .forEach((user, entry) -> records.merge(user.value(), HomeRecord.of(entry), HomeRecord.TYPE.merge()));
+        return HomeRecord.locations(records);
     }
 
     Homes homes() {
         return local.<Homes>map(it -> it).orElse(Homes.SHARED);
     }
 
-    /// What other nodes compare with their own; empty where homes are shared.
+    /// For nodes with an earlier version; empty if homes are shared.
     String digest() {
-        return local.map(LocalHomes::digest).orElse("");
+        return local.isPresent() ? legacyHomes.digest() : "";
     }
 
-    /// Empty where homes are shared.
+    /// Empty if homes are shared.
     HomeLocations book() {
-        return local.map(LocalHomes::book).orElse(HomeLocations.EMPTY);
+        return local.isPresent() ? registry.all() : HomeLocations.EMPTY;
     }
 
-    /// This node's part in where they are; empty where they are shared.
+    /// Starts moving, replicating and looking after the homes.
+    /// @param agentId this node's id, if it is an agent in a cluster
+    void serve(
+            Agent agent,
+            ProcessLauncher launcher,
+            Optional<NodeId> agentId,
+            Nodes nodes,
+            Views views,
+            InstantSource time) {
+        Optional<Replicator> replicator = Optional.empty();
+        if (local.isPresent()) {
+            // A session that is running here has its files here, whatever was recorded before the last stop.
+            for (Session session : agent.current().sessions().values())
+                if (session.state().isLive()) local.get().began(session.key());
+            desk = Optional.of(open(
+                    new OwnDesk(local.get(), launcher.homes().orElseThrow(), launcher.copies(), views, nodes, time)));
+            if (agentId.isPresent() && settings.replicas().isPresent())
+                replicator = Optional.of(replicator(agentId.get(), launcher, nodes, views, time));
+        }
+        HomeCaretaker caretaker = open(new HomeCaretaker(
+                new HomeCaretaker.Parts(
+                        settings.node().name(), local, replicator, accounts, launcher.copies(), views, time),
+                replicator
+                        .flatMap(_ -> settings.replicas())
+                        .map(Replicator::interval)
+                        .orElse(CARETAKER_INTERVAL)));
+        Troubles own = both(caretaker, replicator.<Troubles>map(it -> it).orElse(List::of));
+        troubles = local.isPresent() && settings.replicas().isPresent()
+                ? both(own, new OtherNodesHomeProblems(registry, views, nodes))
+                : own;
+        replicas.ifPresent(it -> it.start(own));
+        replicator.ifPresent(Replicator::start);
+        caretaker.start();
+        local.ifPresent(it -> it.setStarting(false));
+    }
+
+    private Replicator replicator(NodeId me, ProcessLauncher launcher, Nodes nodes, Views views, InstantSource time) {
+        ReplicaLimits limits = settings.replicas().orElseThrow();
+        ReplicaFiles files = launcher.replicas().orElseThrow();
+        LocalHomes homes = local.orElseThrow();
+        OwnReplicas own = open(new OwnReplicas(
+                homes, me, launcher.copies(), files, Launchers.homeDirectory(settings), limits, views, time));
+        replicas = Optional.of(own);
+        return open(new Replicator(homes, own, launcher.copies(), files, me, limits, views, nodes, time));
+    }
+
+    private static Troubles both(Troubles first, Troubles second) {
+        return () -> Stream.concat(first.present().stream(), second.present().stream())
+                .toList();
+    }
+
+    /// Empty if homes are shared.
     Optional<HomeDesk> desk() {
         return desk;
     }
 
-    /// Where several machines have homes of their own, they are brought together and can be moved.
-    void serve(Agent agent, Launcher launcher, Nodes nodes, Views views, InstantSource time) {
-        if (local.isEmpty() || launcher.homes().isEmpty()) return;
-        // what runs here has its files here, whatever was written down before the last end
-        for (Session session : agent.current().sessions().values())
-            if (session.state().isLive()) local.get().began(session.key());
-        HomeFiles files = launcher.homes().get();
-        desk = Optional.of(open(new OwnDesk(local.get(), files, views, nodes, time)));
-        open(new HomeGossip(local.get(), views, nodes));
-    }
-
-    /// Each home of this machine has a replica on another one, and this one keeps some of others'.
-    void replicate(NodeId me, Settings settings, Launcher launcher, Nodes nodes, Views views, InstantSource time) {
-        if (local.isEmpty()
-                || settings.replicas().isEmpty()
-                || launcher.homes().isEmpty()
-                || launcher.replicas().isEmpty()) return;
-        ReplicaLimits limits = settings.replicas().get();
-        ReplicaFiles files = launcher.replicas().get();
-        OwnReplicas own =
-                open(new OwnReplicas(local.get(), files, Launchers.homeDirectory(settings), limits, views, time));
-        replicas = Optional.of(own);
-        Replicator replicator =
-                open(new Replicator(local.get(), own, launcher.homes().get(), files, me, limits, views, nodes, time));
-        replicator.start();
-        troubles = replicator;
-    }
-
-    /// This node's part in replicas of homes; empty where it has none.
+    /// Empty if this node stores no replicas.
     Optional<ReplicaDesk> replicas() {
-        return replicas;
+        return replicas.map(it -> it);
     }
 
     Troubles troubles() {

@@ -30,7 +30,8 @@ import org.carrel.config.Settings;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.Owner;
-import org.carrel.home.LocalHomes;
+import org.carrel.home.HomeRecord;
+import org.carrel.home.HomeRegistry;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.ledger.Books;
 import org.carrel.port.HomeFiles;
@@ -105,7 +106,7 @@ public final class NodeRestore implements AutoCloseable {
             if (homes().hasOutdated()) read(archive, this::restoreOutdatedHome);
             read(archive, this::restoreData);
             // Last, so that a restore that is interrupted and repeated chooses the same homes.
-            LocalHomes.takeOver(Launchers.homeDirectory(restored()), new NodeName(node.name()), others);
+            HomeRegistry.takeOver(Launchers.homeDirectory(restored()), others);
         }
         return new Result(
                 homes == null ? HomeRestore.Result.NOTHING : homes.result(),
@@ -157,7 +158,8 @@ public final class NodeRestore implements AutoCloseable {
             kept.addAll(List.of(
                     StateDirectory.AGENT.in(state),
                     StateDirectory.SESSION_LOGS.in(state),
-                    StateDirectory.HOME.in(state).resolve("book")));
+                    StateDirectory.HOME.in(state).resolve("book"),
+                    StateDirectory.STORE.in(state).resolve(HomeRecord.TYPE.name() + ".jsonl")));
         if (keepSettings) kept.add(Path.of(node.settings()));
         kept.removeIf(Files::notExists);
         replaced = new FilesRestore(path -> kept.stream().anyMatch(path::startsWith), suffix, Privileges.isRoot())
@@ -213,7 +215,7 @@ public final class NodeRestore implements AutoCloseable {
     private HomeRestore homes() throws IOException, InterruptedException {
         if (homes != null) return homes;
         Settings here = restored();
-        HomeLocations locations = LocalHomes.storedLocations(Launchers.homeDirectory(here));
+        HomeLocations locations = HomeSide.storedLocations(here);
         launchers = Launchers.begin(Optional.empty(), here, Launchers.uids(here));
         launchers.giveUpRoot(here);
         launcher = launchers.launcher();

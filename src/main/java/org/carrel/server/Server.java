@@ -55,6 +55,7 @@ import org.carrel.course.CourseStore;
 import org.carrel.course.Courses;
 import org.carrel.domain.access.UserStatus;
 import org.carrel.domain.course.CourseRecord;
+import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.publish.AppRecord;
 import org.carrel.domain.route.Addresses;
@@ -261,6 +262,7 @@ public final class Server implements AutoCloseable {
                     auth::signOutEverywhere);
 
             ProcessLauncher launcher = open(launchers.launcher());
+            launcher.identifyUsersWith(accounts);
             List<Launcher> all = List.of(
                     launcher,
                     launcher.attaching(),
@@ -312,7 +314,8 @@ public final class Server implements AutoCloseable {
 
             ledger = open(new UsageLedger(settings, agent, users, metrics, began, time));
             boolean copied = me.isPresent() && me.get().copiedFrom().isPresent();
-            homes = open(HomeSide.open(settings, copied, catalogue, plugIns));
+            homes = open(
+                    new HomeSide(settings, copied, store, legacy, accounts, HomeSide.keepsFiles(catalogue, plugIns)));
             NodeAnswers placing = new NodeAnswers(settings.node().name(), agent, homes.homes(), time);
             here = new LocalNode(agent, placing, ledger.own(), history, audit, endedLogs, time);
             OwnPublishDesk publishDesk = published.desk(agent);
@@ -348,10 +351,11 @@ public final class Server implements AutoCloseable {
                 open(new SessionTokens(tokenProviders, duty, providerWatch::ask, cluster.views, cluster.nodes, time))
                         .open();
             ledgers = new AllLedgers(cluster.views, cluster.nodes);
-            homes.serve(agent, launcher, cluster.nodes, cluster.views, time);
+            Optional<NodeId> agentId = cluster.trust()
+                    .filter(_ -> cluster.roles().contains(Role.AGENT))
+                    .map(Trust::node);
+            homes.serve(agent, launcher, agentId, cluster.nodes, cluster.views, time);
             homes.desk().ifPresent(here::serves);
-            if (cluster.trust().isPresent() && cluster.roles().contains(Role.AGENT))
-                homes.replicate(cluster.trust().get().node(), settings, launcher, cluster.nodes, cluster.views, time);
             homes.replicas().ifPresent(here::serves);
             backups = open(new BackupSide(settings, configuration.path(), catalogue, launcher.homes(), ledger));
             here.serves(backups.own());

@@ -11,7 +11,7 @@ enum StateDirectory {
     AGENT("agent"),
     AUDIT("audit"),
     AUTH("auth"),
-    /// The locations of users' homes, and the list of replicas.
+    /// The list of replicas, and the node name under which the homes on this disk are listed.
     HOME("home"),
     LEDGER("ledger"),
     /// The cluster members that this node knew when it last ran.

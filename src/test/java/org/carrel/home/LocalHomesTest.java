@@ -2,9 +2,9 @@ package org.carrel.home;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.app.AppId;
@@ -12,7 +12,12 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocation;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
+import org.carrel.port.Accounts;
+import org.carrel.support.MemoryDisk;
+import org.carrel.support.Stores;
+import org.carrel.support.TestClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,8 +31,12 @@ class LocalHomesTest {
     @TempDir
     Path directory;
 
+    private final MemoryDisk disk = new MemoryDisk();
+
     private LocalHomes open(NodeName name, boolean copied) throws Exception {
-        return LocalHomes.open(directory, name, copied, app -> app.value().equals("notebook"));
+        HomeRegistry registry = new HomeRegistry(name, Stores.on(disk, new TestClock()), Accounts.BY_NAME);
+        registry.followRenames(directory, copied);
+        return new LocalHomes(registry, app -> app.value().equals("notebook"));
     }
 
     @Test
@@ -43,7 +52,7 @@ class LocalHomesTest {
 
     @Test
     void what_is_known_of_another_machine_is_known_after_a_restart_while_it_is_silent() throws Exception {
-        open(N1, false).learn(HomeLocations.EMPTY.with(ADA, new HomeLocations.Entry(N2, 3)));
+        open(N1, false).registry().learn(HomeLocations.EMPTY.with(ADA, new HomeLocations.Entry(N2, 3)));
         LocalHomes again = open(N1, false);
         assertThat(again.of(NOTEBOOK)).isEqualTo(new HomeLocation.Local(Optional.of(N2)));
         assertThat(again.obstacle(NOTEBOOK).orElseThrow()).contains("the home directory of ada is on n2");
@@ -60,30 +69,29 @@ class LocalHomesTest {
 
     @Test
     void a_machine_takes_over_the_homes_of_others_and_still_may_have_a_new_name() throws Exception {
-        open(N1, false).learn(HomeLocations.EMPTY.with(ADA, new HomeLocations.Entry(N2, 3)));
-        LocalHomes.takeOver(directory, N1, Set.of(N2));
+        open(N1, false).registry().learn(HomeLocations.EMPTY.with(ADA, new HomeLocations.Entry(N2, 3)));
+        HomeRegistry.takeOver(directory, Set.of(N2));
         assertThat(open(N1, false).of(NOTEBOOK)).isEqualTo(new HomeLocation.Local(Optional.of(N1)));
         NodeName fresh = new NodeName("fresh");
         assertThat(open(fresh, false).of(NOTEBOOK)).isEqualTo(new HomeLocation.Local(Optional.of(fresh)));
     }
 
     @Test
-    void a_damaged_line_costs_no_other() throws Exception {
+    void no_more_homes_are_recorded_than_the_limit() throws Exception {
         LocalHomes homes = open(N1, false);
+        Map<Owner, HomeLocations.Entry> many = new HashMap<>();
+        for (int i = 0; i < HomeLocations.MOST; i++) many.put(new UserId("u" + i), new HomeLocations.Entry(N2, 1));
+        homes.registry().learn(new HomeLocations(many));
         homes.began(NOTEBOOK);
-        Files.writeString(
-                directory.resolve("book"),
-                "home bea n1\nhome ../x n1 1\nhome eve n1 0\n\u0000\nhome cy n2 1\n",
-                StandardOpenOption.APPEND);
-        assertThat(open(N1, false).book().entries().keySet()).containsExactlyInAnyOrder(ADA, new UserId("cy"));
+        assertThat(homes.registry().all().entries()).hasSize(HomeLocations.MOST);
     }
 
     @Test
     void nothing_with_files_begins_while_they_leave() throws Exception {
         LocalHomes homes = open(N1, false);
         homes.began(NOTEBOOK);
-        assertThat(homes.close(ADA, N2)).isTrue();
-        assertThat(homes.close(ADA, N2)).isFalse();
+        assertThat(homes.close(ADA, "it is being moved to n2")).isTrue();
+        assertThat(homes.close(ADA, "it is being recovered")).isFalse();
         assertThat(homes.obstacle(NOTEBOOK).orElseThrow()).contains("being moved to n2");
         assertThat(homes.obstacle(PLOT)).isEmpty();
         homes.reopen(ADA);

@@ -26,6 +26,7 @@ import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.process.Directories;
 import org.carrel.launch.process.ProcessLauncher;
+import org.carrel.port.Accounts;
 import org.carrel.port.HomeDesk;
 import org.carrel.port.HomeDesk.Answer;
 import org.carrel.port.HomeDesk.Move;
@@ -35,6 +36,7 @@ import org.carrel.port.ViewBoard;
 import org.carrel.support.Await;
 import org.carrel.support.FakeNode;
 import org.carrel.support.Members;
+import org.carrel.support.Stores;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,8 +63,16 @@ class MoveTest {
             Directories directories = Directories.below(root.resolve(name), root.resolve(name + "r"));
             homesDirectory = directories.homes();
             launcher = ProcessLauncher.ofOneUid(directories);
-            homes = LocalHomes.open(root.resolve(name + "h"), this.name, false, app -> true);
-            desk = new OwnDesk(homes, launcher.homes().orElseThrow(), board, MoveTest.this::at, InstantSource.system());
+            homes = new LocalHomes(
+                    new HomeRegistry(this.name, Stores.inMemory(InstantSource.system()), Accounts.BY_NAME),
+                    app -> true);
+            desk = new OwnDesk(
+                    homes,
+                    launcher.homes().orElseThrow(),
+                    launcher.copies(),
+                    board,
+                    MoveTest.this::at,
+                    InstantSource.system());
             shown = desk;
             nodes.put(this.name, this);
         }
@@ -112,7 +122,7 @@ class MoveTest {
         Node n1 = new Node("n1");
         Node n2 = new Node("n2");
         n1.homes.began(NOTEBOOK);
-        n2.homes.learn(n1.homes.book());
+        n2.homes.registry().learn(n1.homes.registry().all());
         byte[] big = new byte[3 * HomeDesk.PIECE + 17];
         new java.util.Random(1).nextBytes(big);
         Files.createDirectories(n1.home().resolve("a directory/ü"));
@@ -129,8 +139,8 @@ class MoveTest {
         assertThat(move.bytes()).isGreaterThan(big.length);
         assertThat(n2.home().resolve("link/ü/big")).hasBinaryContent(big);
         assertThat(n2.home().resolve("run.sh").toFile().canExecute()).isTrue();
-        assertThat(n1.homes.book()).isEqualTo(n2.homes.book());
-        assertThat(n1.homes.book().of(ADA)).contains(n2.name);
+        assertThat(n1.homes.registry().all()).isEqualTo(n2.homes.registry().all());
+        assertThat(n1.homes.registry().all().of(ADA)).contains(n2.name);
         assertThat(n1.homes.obstacle(NOTEBOOK).orElseThrow()).contains("is on n2");
         // nothing is deleted anywhere
         assertThat(n1.home()).doesNotExist();
@@ -143,7 +153,7 @@ class MoveTest {
         Node n1 = new Node("n1");
         Node n2 = new Node("n2");
         n1.homes.began(NOTEBOOK);
-        n2.homes.learn(n1.homes.book());
+        n2.homes.registry().learn(n1.homes.registry().all());
         n2.desk.fetch(ADA, true);
         assertThat(end(n2).state()).isEqualTo(Move.State.DONE);
         assertThat(n2.homes.obstacle(NOTEBOOK)).isEmpty();
@@ -154,7 +164,7 @@ class MoveTest {
         Node n1 = new Node("n1");
         Node n2 = new Node("n2");
         n1.homes.began(NOTEBOOK);
-        n2.homes.learn(n1.homes.book());
+        n2.homes.registry().learn(n1.homes.registry().all());
         Files.createDirectories(n1.home());
         Files.write(n1.home().resolve("big"), new byte[4 * HomeDesk.PIECE]);
         Files.createDirectories(n2.home());
@@ -166,7 +176,7 @@ class MoveTest {
         n2.desk.fetch(ADA, true);
         assertThat(end(n2).why()).contains("the cable was pulled");
         assertThat(n2.home().resolve("of before")).hasContent("kept");
-        assertThat(n1.homes.book().of(ADA)).contains(n1.name);
+        assertThat(n1.homes.registry().all().of(ADA)).contains(n1.name);
 
         n1.homes.reopen(ADA);
         n1.shown = new Spoiling(n1.desk, piece -> {
@@ -179,7 +189,7 @@ class MoveTest {
         assertThat(n2.home().resolve("of before")).hasContent("kept");
         assertThat(n1.home().resolve("big")).hasSize(4L * HomeDesk.PIECE);
         try (Stream<Path> left = Files.list(n2.homesDirectory)) {
-            assertThat(left).containsExactly(n2.home());
+            assertThat(left).filteredOn(path -> !path.endsWith(".labels")).containsExactly(n2.home());
         }
     }
 
@@ -188,7 +198,7 @@ class MoveTest {
         Node n1 = new Node("n1");
         Node n2 = new Node("n2");
         n1.homes.began(NOTEBOOK);
-        n2.homes.learn(n1.homes.book());
+        n2.homes.registry().learn(n1.homes.registry().all());
         Files.createDirectories(n1.home());
         Files.writeString(n1.home().resolve("note"), "dear");
         AtomicInteger last = new AtomicInteger();
@@ -199,7 +209,7 @@ class MoveTest {
         });
         n2.desk.fetch(ADA, true);
         assertThat(end(n2).why()).contains("no such parcel");
-        assertThat(n2.homes.book().of(ADA)).contains(n1.name);
+        assertThat(n2.homes.registry().all().of(ADA)).contains(n1.name);
         assertThat(n1.home().resolve("note")).hasContent("dear");
     }
 
@@ -208,7 +218,7 @@ class MoveTest {
         Node n1 = new Node("n1");
         Node n2 = new Node("n2");
         n1.homes.began(NOTEBOOK);
-        n2.homes.learn(n1.homes.book());
+        n2.homes.registry().learn(n1.homes.registry().all());
         SessionId id = SessionId.of(new byte[10]);
         Session session = new Session(
                 id,
@@ -227,7 +237,7 @@ class MoveTest {
     @Test
     void a_home_on_a_machine_that_is_gone_begins_anew_only_by_that_word() throws Exception {
         Node n2 = new Node("n2");
-        n2.homes.learn(HomeLocations.EMPTY.with(ADA, new HomeLocations.Entry(new NodeName("n9"), 4)));
+        n2.homes.registry().learn(HomeLocations.EMPTY.with(ADA, new HomeLocations.Entry(new NodeName("n9"), 4)));
         assertThat(n2.desk.fetch(ADA, true)).isInstanceOf(Answer.Done.class);
         assertThat(end(n2).state()).isEqualTo(Move.State.FAILED);
         assertThat(n2.homes.obstacle(NOTEBOOK)).isPresent();
@@ -239,7 +249,8 @@ class MoveTest {
         n2.board.publish(new View(1, Map.of(), Map.of(), List.of(), Map.of(n9.name(), n9)));
         assertThat(n2.desk.fetch(ADA, false)).isInstanceOf(Answer.Done.class);
         assertThat(end(n2).state()).isEqualTo(Move.State.DONE);
-        assertThat(n2.homes.book().entry(ADA)).contains(new HomeLocations.Entry(n2.name, 5));
+        assertThat(n2.homes.registry().all().entry(ADA))
+                .contains(new HomeLocations.Entry(n2.name, 5, Optional.of(Accounts.BY_NAME.idOf(ADA))));
     }
 
     private static Path aside(Node node) throws IOException {

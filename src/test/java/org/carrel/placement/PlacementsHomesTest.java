@@ -1,38 +1,42 @@
 package org.carrel.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.carrel.placement.PlaceLab.now;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.placement.PlacementStage;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.UserId;
+import org.carrel.home.HomeRegistry;
 import org.carrel.home.LocalHomes;
 import org.carrel.http.RequestId;
+import org.carrel.port.Accounts;
 import org.carrel.port.Begun;
 import org.carrel.port.Homes;
 import org.carrel.port.OtherNode;
 import org.carrel.port.SessionRequest;
 import org.carrel.support.Await;
+import org.carrel.support.Stores;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Where every machine has its own homes.
 class PlacementsHomesTest {
     private static final UserId ADA = new UserId("ada");
 
-    @TempDir
-    Path directory;
-
     private Homes homes(NodeName name) {
         try {
-            return LocalHomes.open(directory.resolve(name.value()), name, false, app -> true);
+            return new LocalHomes(
+                    new HomeRegistry(name, Stores.inMemory(InstantSource.system()), Accounts.BY_NAME), app -> true);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -51,7 +55,9 @@ class PlacementsHomesTest {
     }
 
     private static void tell(PlaceLab.Node node, NodeName home, long version) {
-        ((LocalHomes) node.homes).learn(HomeLocations.EMPTY.with(ADA, new HomeLocations.Entry(home, version)));
+        ((LocalHomes) node.homes)
+                .registry()
+                .learn(HomeLocations.EMPTY.with(ADA, new HomeLocations.Entry(home, version)));
     }
 
     @Test
@@ -125,6 +131,21 @@ class PlacementsHomesTest {
                             Begun.Impossible.class,
                             no -> assertThat(no.why()).contains("the home directory of ada is on n2"));
             assertThat(lab.live()).isEmpty();
+        }
+    }
+
+    @Test
+    void no_session_starts_before_the_node_has_checked_its_homes() throws Exception {
+        try (PlaceLab lab = new PlaceLab(this::homes, 4)) {
+            LocalHomes homes = (LocalHomes) lab.node(1).homes;
+            homes.setStarting(true);
+            FutureTask<Begun> start =
+                    new FutureTask<>(() -> lab.node(1).placements.start(now("ada", "t1")));
+            Thread.ofVirtual().start(start);
+            assertThatThrownBy(() -> start.get(300, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
+            assertThat(lab.live()).isEmpty();
+            homes.setStarting(false);
+            assertThat(session(start.get()).node()).isEqualTo(lab.node(1).name);
         }
     }
 }

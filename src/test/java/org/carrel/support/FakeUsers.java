@@ -16,6 +16,7 @@ public final class FakeUsers implements Accounts {
     private final Map<UserId, UserStatus> status = new ConcurrentHashMap<>();
     private final Map<UserId, Integer> generation = new ConcurrentHashMap<>();
     private final Set<AccountId> removed = ConcurrentHashMap.newKeySet();
+    private final Set<AccountId> unknown = ConcurrentHashMap.newKeySet();
     private final Map<AccountId, UserId> heirs = new ConcurrentHashMap<>();
     private final AtomicLong version = new AtomicLong();
 
@@ -32,9 +33,22 @@ public final class FakeUsers implements Accounts {
         version.incrementAndGet();
     }
 
+    /// Removes the account, and gives its name to nobody yet.
+    public void remove(String name) {
+        removed.add(idOf(new UserId(name)));
+        version.incrementAndGet();
+    }
+
     /// Removes the account and gives its name to a new user.
     public void replace(String name) {
         removed.add(idOf(new UserId(name)));
+        generation.merge(new UserId(name), 1, Integer::sum);
+        setGroups(name);
+    }
+
+    /// As after a restore of a backup from before the account was created. The name has another account.
+    public void forget(String name) {
+        unknown.add(idOf(new UserId(name)));
         generation.merge(new UserId(name), 1, Integer::sum);
         setGroups(name);
     }
@@ -48,7 +62,12 @@ public final class FakeUsers implements Accounts {
 
     /// Gives the belongings of the name's first account to the user who has the name now.
     public void handOver(String name) {
-        heirs.put(AccountId.derived(new UserId(name), 0), new UserId(name));
+        handOver(name, name);
+    }
+
+    /// Gives the belongings of the name's first account to any user.
+    public void handOver(String name, String heir) {
+        heirs.put(AccountId.derived(new UserId(name), 0), new UserId(heir));
         version.incrementAndGet();
     }
 
@@ -60,7 +79,9 @@ public final class FakeUsers implements Accounts {
     @Override
     public Optional<UserId> nameOf(AccountId account) {
         if (heirs.containsKey(account)) return Optional.of(heirs.get(account));
-        return removed.contains(account) ? Optional.empty() : Optional.of(account.firstName());
+        return removed.contains(account) || unknown.contains(account)
+                ? Optional.empty()
+                : Optional.of(account.firstName());
     }
 
     @Override

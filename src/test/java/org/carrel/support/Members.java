@@ -26,10 +26,6 @@ public final class Members {
     }
 
     /// @param digest of the homes that it knows
-    public static OtherNode knowingHomes(int number, String digest) {
-        return node(number, OtherNode.State.UP, 1, Metadata.NONE, digest);
-    }
-
     private static OtherNode node(int number, OtherNode.State state, int door, Metadata metadata, String homes) {
         NodeName name = new NodeName("n" + number);
         return new OtherNode(

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.user.Owner;
+import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.carrel.launch.process.SystemAccounts.Account;
 
 /// Gives files to the accounts that the settings name by now, from the uids that Carrel kept for their users before.
@@ -58,20 +59,24 @@ public final class HomeHandover {
                                 + "; find the user's sessions with `carrel sessions --all`, and stop them with `carrel stop`");
         // the copy of a home of another machine lies beside the homes
         for (Path files : List.of(change.home(), homes.resolve(".replica." + change.user())))
-            if (Files.isDirectory(files, LinkOption.NOFOLLOW_LINKS)) give(files, change);
+            if (Files.isDirectory(files, LinkOption.NOFOLLOW_LINKS))
+                changeOwner(
+                        files,
+                        new FileOwner(change.before(), change.before()),
+                        new FileOwner(change.uid(), change.gid()));
         accounts.uids().retire(change.user());
     }
 
     /// Only what belonged to that uid, and no link is followed: users may have put other people's files there.
-    private static void give(Path files, Change change) throws IOException, InterruptedException {
-        String before = change.before() + ":" + change.before();
-        String account = change.uid() + ":" + change.gid();
+    static void changeOwner(Path files, FileOwner from, FileOwner to) throws IOException, InterruptedException {
+        String before = from.uid() + ":" + from.gid();
+        String account = to.uid() + ":" + to.gid();
         int status = new ProcessBuilder(
                         "chown", "--recursive", "--no-dereference", "-P", "--from=" + before, account, files.toString())
                 .inheritIO()
                 .start()
                 .waitFor();
         if (status != 0)
-            throw new IOException("could not change the owner of all files in " + files + " to " + change.account());
+            throw new IOException("could not change the owner of all files in " + files + " to uid " + to.uid());
     }
 }

@@ -4,9 +4,11 @@ import static org.carrel.domain.Require.require;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 
 /// What hands are to start. Checked here, so that the starter checks again whatever it is sent.
@@ -16,6 +18,7 @@ import org.carrel.domain.user.Owner;
 /// @param files       as in `checked`
 /// @param ownNetwork  in a network of its own, with nothing in it but loopback
 /// @param keepsFiles  as in `LaunchSpec`
+/// @param account     as in `HomeRequest`
 record Job(
         SessionId id,
         Owner user,
@@ -25,7 +28,8 @@ record Job(
         Map<String, String> files,
         ResourceLimits limits,
         boolean ownNetwork,
-        boolean keepsFiles) {
+        boolean keepsFiles,
+        Optional<AccountId> account) {
     static final int MAX_CHARACTERS = 128 * 1024;
 
     private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,99}");
@@ -62,6 +66,10 @@ record Job(
         require(
                 size <= MAX_CHARACTERS,
                 "the environment variables can have at most " + MAX_CHARACTERS + " characters in total");
+    }
+
+    HomeRequest home() {
+        return new HomeRequest(user, account, keepsFiles);
     }
 
     /// @return these files, of which a session's own directory may have at most 16 of at most 64 KiB

@@ -3,21 +3,24 @@ package org.carrel.launch.process;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PushbackInputStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.UUID;
 import java.util.function.Consumer;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.Lineage;
+import org.carrel.domain.home.StoredCopy;
+import org.carrel.domain.home.StoredCopy.Content;
+import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.user.Owner;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.carrel.launch.process.SystemAccounts.Account;
@@ -25,22 +28,15 @@ import org.carrel.port.HomeFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Homes on this machine's disk, read and written by tar with the rights of their user: what lies there was made by
-/// them, and might be a trap for root.
-///
-/// | name | what |
-/// |---|---|
-/// | `<user>` | the home, if it isn't elsewhere among them as that of an account of the machine |
-/// | `.arriving.<user>` | one that is being unpacked; of no use to anybody |
-/// | `.aside.<user>.<time>` | one that is no longer a home: an administrator deletes it when nobody misses it |
+/// Creates, packs and unpacks the homes on this node's disk. tar runs with the user's rights, because a user could
+/// prepare files that would harm root. `HomesDirectory` describes the layout.
 final class LocalHomeFiles implements HomeFiles {
     private static final Logger log = LoggerFactory.getLogger(LocalHomeFiles.class);
     /// GNU tar's manual, "Status codes": some files changed while they were read
     private static final int FILES_CHANGED = 1;
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS").withZone(ZoneOffset.UTC);
 
     private final Path homes;
+    private final HomesDirectory directory;
     private final Owners owners;
     private final Places places;
     private final boolean apart;
@@ -55,8 +51,10 @@ final class LocalHomeFiles implements HomeFiles {
     }
 
     /// @param apart every user has a uid of their own
-    LocalHomeFiles(Path homes, boolean apart, Owners owners, Places places, UserRemoval removal) {
+    LocalHomeFiles(
+            Path homes, HomesDirectory directory, boolean apart, Owners owners, Places places, UserRemoval removal) {
         this.homes = homes;
+        this.directory = directory;
         this.apart = apart;
         this.owners = owners;
         this.places = places;
@@ -68,21 +66,56 @@ final class LocalHomeFiles implements HomeFiles {
         return places.of(user);
     }
 
-    /// Made when it is missing.
-    Path home(Owner user) throws IOException {
+    /// The home for a new session. It is created and labeled if necessary.
+    /// @throws IOException if this node still has files of another account under the user's name
+    Path home(HomeRequest request) throws IOException {
+        Owner user = request.user();
         Path home = at(user);
         FileOwner owner = owners.of(user);
-        if (isThere(home, owner)) {
-            if (apart) requireTheirs(home, user, owner);
-            return home;
+        HomeLabel label = checkedLabel(request);
+        if (!isThere(home, owner)) return directory.labels().locked(user, () -> create(request, home, owner));
+        if (apart) requireTheirs(home, user, owner);
+        HomeLabel wanted = completed(label, request);
+        if (wanted.equals(label)) return home;
+        try {
+            directory.relabel(new StoredCopy(user, Kind.HOME, Content.FILES, label), wanted);
+        } catch (IOException diskFull) {
+            // The user needs a session to free some space.
+            log.warn("could not label a home directory user={} cause={}", user, diskFull.toString());
         }
-        // two first sessions of one user may come at once: whoever is second finds it there, whole
+        return home;
+    }
+
+    /// The session would run with the same uid as the other account's sessions, and could read its replica too.
+    private HomeLabel checkedLabel(HomeRequest request) throws IOException {
+        HomeLabel home = directory.labels().read(request.user().value());
+        HomeLabel replica = directory.labels().read(HomesDirectory.replicaName(request.user()));
+        boolean isOthersHome =
+                home.isOfOtherAccountThan(request.account()) && !directory.isOfSystemAccount(at(request.user()));
+        if (isOthersHome || replica.isOfOtherAccountThan(request.account()))
+            throw new IOException("this node has files of another account with the name " + request.user()
+                    + ", and has not set them aside yet; try again in a minute");
+        return home;
+    }
+
+    private static HomeLabel completed(HomeLabel label, HomeRequest request) {
+        if (request.account().isEmpty()) return label;
+        HomeLabel owned = label.with(request.account().get());
+        return request.keepsFiles() && label.lineage().isEmpty() ? owned.with(Lineage.start(UUID.randomUUID())) : owned;
+    }
+
+    private Path create(HomeRequest request, Path home, FileOwner owner) throws IOException {
+        checkedLabel(request);
+        if (isThere(home, owner)) return home;
+        // A label that is left from a lost directory must not make the new directory look like the old home.
+        directory.labels().write(request.user().value(), completed(HomeLabel.NONE, request));
         Path fresh = Files.createTempDirectory(home.resolveSibling(""), ".fresh.");
         owner.take(fresh);
         SessionDirectory.mode(fresh, SessionDirectory.MODE_SESSION_ONLY);
         try {
             Files.move(fresh, home, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException present) {
+            // A node with an earlier version takes no lock on shared homes.
             Files.delete(fresh);
             if (!Files.isDirectory(home, LinkOption.NOFOLLOW_LINKS)) throw present;
         }
@@ -112,6 +145,7 @@ final class LocalHomeFiles implements HomeFiles {
     public void pack(Owner user, OutputStream to) throws IOException, InterruptedException {
         Path home = at(user);
         if (!Files.isDirectory(home, LinkOption.NOFOLLOW_LINKS)) return;
+        LabelHeader.write(directory.labels().read(user.value()), to);
         try (UserProgram tar = tar(user, List.of("--create", "--sparse", "--file=-", "--directory=" + home, "."))) {
             tar.output().transferTo(to);
             tar.end("could not read all files of the user " + user);
@@ -122,6 +156,7 @@ final class LocalHomeFiles implements HomeFiles {
     public List<String> packInUse(Owner user, OutputStream to) throws IOException, InterruptedException {
         Path home = at(user);
         if (!Files.isDirectory(home, LinkOption.NOFOLLOW_LINKS)) return List.of();
+        LabelHeader.write(directory.labels().read(user.value()), to);
         UnreadableFiles unreadable = new UnreadableFiles();
         List<String> arguments =
                 List.of("--create", "--sparse", "--ignore-failed-read", "--file=-", "--directory=" + home, ".");
@@ -160,7 +195,7 @@ final class LocalHomeFiles implements HomeFiles {
     }
 
     @Override
-    public void unpack(Owner user, InputStream from) throws IOException, InterruptedException {
+    public void unpack(Owner user, InputStream archive) throws IOException, InterruptedException {
         FileOwner owner = owners.of(user);
         Path arriving = homes.resolve(".arriving." + user);
         discard(arriving, owner);
@@ -168,6 +203,8 @@ final class LocalHomeFiles implements HomeFiles {
         owner.take(arriving);
         SessionDirectory.mode(arriving, SessionDirectory.MODE_SESSION_ONLY);
         try {
+            PushbackInputStream from = new PushbackInputStream(archive, LabelHeader.BLOCK);
+            HomeLabel label = LabelHeader.read(from);
             byte[] first = from.readNBytes(1);
             // nothing at all: there was no home to be packed
             if (first.length > 0)
@@ -182,8 +219,7 @@ final class LocalHomeFiles implements HomeFiles {
                     }
                     tar.end("could not write all files of the user " + user);
                 }
-            setAside(user);
-            Files.move(arriving, homes.resolve(user.value()), StandardCopyOption.ATOMIC_MOVE);
+            directory.install(user, arriving, label);
         } catch (IOException | InterruptedException failed) {
             discard(arriving, owner);
             throw failed;
@@ -192,18 +228,7 @@ final class LocalHomeFiles implements HomeFiles {
 
     @Override
     public void setAside(Owner user) throws IOException {
-        Instant now = Instant.now();
-        // A restore can set two directories of one user aside within a millisecond.
-        while (Files.exists(aside(user, now), LinkOption.NOFOLLOW_LINKS)) now = now.plusMillis(1);
-        try {
-            Files.move(homes.resolve(user.value()), aside(user, now), StandardCopyOption.ATOMIC_MOVE);
-        } catch (NoSuchFileException none) {
-            // there was no home
-        }
-    }
-
-    private Path aside(Owner user, Instant time) {
-        return homes.resolve(".aside." + user + "." + TIME.format(time));
+        directory.setAside(user);
     }
 
     private void discard(Path arriving, FileOwner owner) throws IOException {

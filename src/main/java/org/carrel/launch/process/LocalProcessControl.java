@@ -12,7 +12,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.carrel.domain.session.SessionId;
-import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Visitor;
 import org.carrel.launch.Boxes;
 import org.carrel.launch.Contained;
@@ -161,12 +160,12 @@ final class LocalProcessControl implements ProcessControl {
     }
 
     @Override
-    public Boxes.Box furnish(SessionId id, Owner user, boolean keepsFiles, Map<String, String> files)
+    public Boxes.Box furnish(SessionId id, HomeRequest request, Map<String, String> files)
             throws LaunchException, InterruptedException {
         SessionDirectory sessionDirectory = SessionDirectory.of(directories, id);
         try {
-            Account account = userFiles.account(user);
-            Path home = userFiles.home(user, keepsFiles, sessionDirectory);
+            Account account = userFiles.account(request.user());
+            Path home = userFiles.home(request, sessionDirectory);
             sessionDirectory.make(account.owner(), gateway, apart, NameFiles.among(files, account.at(home)));
             boolean persons = apart && !Uids.isOurs(account.uid());
             return new Boxes.Box(

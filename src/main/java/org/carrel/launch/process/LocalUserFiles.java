@@ -7,8 +7,12 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.StoredCopy;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Visitor;
 import org.carrel.file.FileTimeoutException;
@@ -38,6 +42,7 @@ final class LocalUserFiles implements UserFiles {
     private final Optional<Uids> uids;
     private final Optional<SessionAccounts> accounts;
     private final FileOwner self;
+    private final HomesDirectory directory;
     private final LocalHomeFiles homes;
     private final RsyncReplicas replicas;
     private final FileTimeouts files = new FileTimeouts();
@@ -50,8 +55,10 @@ final class LocalUserFiles implements UserFiles {
         this.uids = uids;
         this.accounts = uids.map(kept -> new SessionAccounts(directories.accounts(), kept, directories.homes()));
         this.self = self;
-        this.homes = new LocalHomeFiles(directories.homes(), uids.isPresent(), this::owner, this::place, removal);
-        this.replicas = new RsyncReplicas(directories.homes(), uids.isPresent(), this::owner, removal, homes);
+        this.directory = new HomesDirectory(directories.homes(), uids.isPresent(), self, this::owner);
+        this.homes =
+                new LocalHomeFiles(directories.homes(), directory, uids.isPresent(), this::owner, this::place, removal);
+        this.replicas = new RsyncReplicas(directory, this::owner);
     }
 
     void openIfThere() {
@@ -77,6 +84,7 @@ final class LocalUserFiles implements UserFiles {
             Starter.requireOnlyRootWrites(directories.homes());
             Starter.requireOnlyRootWrites(uids.get().file().resolveSibling(""));
             uids.get().read();
+            directory.sealAll();
         }
         isOpen = true;
         return true;
@@ -101,9 +109,9 @@ final class LocalUserFiles implements UserFiles {
         timed(home, () -> open() && Files.exists(home));
     }
 
-    private Path home(Owner user) throws IOException {
+    private Path home(HomeRequest request) throws IOException {
         open();
-        return homes.home(user);
+        return homes.home(request);
     }
 
     /// Where its user's files are, after a look whether they and its own directory answer.
@@ -121,7 +129,7 @@ final class LocalUserFiles implements UserFiles {
             Path home = at(job.user());
             if (answering(home, HOME_TIMEOUT, () -> isLeftToPam(job.user(), home))) return home;
         }
-        return home(job.user(), job.keepsFiles(), SessionDirectory.of(directories, job.id()));
+        return home(job.home(), SessionDirectory.of(directories, job.id()));
     }
 
     /// pam_mkhomedir fills a home that it makes, and leaves one alone that is there.
@@ -131,15 +139,15 @@ final class LocalUserFiles implements UserFiles {
         return !Uids.isOurs(account.uid()) && account.home().equals(home) && Files.notExists(home);
     }
 
-    /// What a visitor keeps there goes with the session, and so it does when a user's files hang and the session can do
-    /// without them.
-    Path home(Owner user, boolean keepsFiles, SessionDirectory sessionDirectory)
-            throws LaunchException, InterruptedException {
+    /// What a visitor keeps there goes with the session, and so it does when a user's files hang and the session can
+    /// do without them.
+    Path home(HomeRequest request, SessionDirectory sessionDirectory) throws LaunchException, InterruptedException {
+        Owner user = request.user();
         if (user instanceof Visitor) return sessionDirectory.tmp();
         Path home = at(user);
-        if (keepsFiles) return answering(home, HOME_TIMEOUT, () -> home(user));
+        if (request.keepsFiles()) return answering(home, HOME_TIMEOUT, () -> home(request));
         try {
-            return files.run(home, SPARE_HOME_TIMEOUT, () -> home(user));
+            return files.run(home, SPARE_HOME_TIMEOUT, () -> home(request));
         } catch (FileTimeoutException hung) {
             log.warn(
                     "starting the session without its home directory directory={} because={}",
@@ -178,10 +186,11 @@ final class LocalUserFiles implements UserFiles {
     }
 
     @Override
-    public void awaitHome(Owner user) throws LaunchException, InterruptedException {
+    public void awaitHome(HomeRequest request) throws LaunchException, InterruptedException {
+        Owner user = request.user();
         if (user instanceof Visitor) return;
         Path home = at(user);
-        answering(home, HOME_TIMEOUT, () -> isLeftToPam(user, home) ? home : home(user));
+        answering(home, HOME_TIMEOUT, () -> isLeftToPam(user, home) ? home : home(request));
     }
 
     @Override
@@ -254,23 +263,25 @@ final class LocalUserFiles implements UserFiles {
     }
 
     @Override
-    public void serve(Owner user, InputStream from, OutputStream to) throws IOException, InterruptedException {
+    public void serve(StoredCopy copy, Owner user, InputStream from, OutputStream to)
+            throws IOException, InterruptedException {
         answers(user);
-        replicas.serve(user, from, to);
+        replicas.serve(copy, user, from, to);
     }
 
     @Override
-    public String receive(Owner user, long bytesPerSecond, InputStream from, OutputStream to)
+    public void receive(Owner user, HomeLabel label, long bytesPerSecond, InputStream from, OutputStream to)
             throws IOException, InterruptedException {
         answers(user);
-        return replicas.receive(user, bytesPerSecond, from, to);
+        replicas.receive(user, label, bytesPerSecond, from, to);
     }
 
     @Override
-    public boolean receiveBeside(Owner user, String directory, long bytesPerSecond, InputStream from, OutputStream to)
+    public Optional<String> receiveBeside(
+            Owner user, String folder, long bytesPerSecond, InputStream from, OutputStream to)
             throws IOException, InterruptedException {
         answers(user);
-        return replicas.receiveBeside(user, directory, bytesPerSecond, from, to);
+        return replicas.receiveBeside(user, folder, bytesPerSecond, from, to);
     }
 
     @Override
@@ -280,8 +291,39 @@ final class LocalUserFiles implements UserFiles {
     }
 
     @Override
-    public void discard(Owner user) throws IOException {
+    public void prune(Owner user, boolean isObsolete, Instant now) throws IOException, InterruptedException {
         answers(user);
-        replicas.discard(user);
+        replicas.prune(user, isObsolete, now);
+    }
+
+    @Override
+    public List<StoredCopy> all() throws IOException {
+        timed(directories.homes(), () -> open() && Files.exists(directories.homes()));
+        return directory.all();
+    }
+
+    @Override
+    public StoredCopy find(Owner user, StoredCopy.Kind kind) throws IOException {
+        answers(user);
+        return directory.find(user, kind);
+    }
+
+    @Override
+    public boolean relabel(StoredCopy copy, HomeLabel label) throws IOException {
+        answers(copy.user());
+        return directory.relabel(copy, label);
+    }
+
+    @Override
+    public boolean hold(StoredCopy copy, boolean isAccountGone) throws IOException {
+        answers(copy.user());
+        return directory.hold(copy, isAccountGone);
+    }
+
+    @Override
+    public Optional<String> bringBack(StoredCopy held, Owner user, AccountId account, String folder)
+            throws IOException, InterruptedException {
+        answers(user);
+        return directory.bringBack(held, user, account, folder);
     }
 }

@@ -5,7 +5,6 @@ import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.Map;
 import org.carrel.domain.session.SessionId;
-import org.carrel.domain.user.Owner;
 import org.carrel.launch.Boxes;
 import org.carrel.launch.Forks;
 import org.carrel.launch.LaunchException;
@@ -18,7 +17,7 @@ interface ProcessControl extends AutoCloseable {
     Identity start(Job job) throws LaunchException, InterruptedException;
 
     /// As `Boxes.make`.
-    Boxes.Box furnish(SessionId id, Owner user, boolean keepsFiles, Map<String, String> files)
+    Boxes.Box furnish(SessionId id, HomeRequest home, Map<String, String> files)
             throws LaunchException, InterruptedException;
 
     /// As `Boxes.replaceFile`.

@@ -12,6 +12,7 @@ import java.util.OptionalLong;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.AccountRule;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
@@ -21,9 +22,11 @@ import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
 import org.carrel.launch.PortRelay;
+import org.carrel.port.Accounts;
 import org.carrel.port.HomeFiles;
 import org.carrel.port.OsWatch;
 import org.carrel.port.ReplicaFiles;
+import org.carrel.port.StoredCopies;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +41,7 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
     private final Directories directories;
     private final ProcessControl processControl;
     private final String boot;
+    private volatile Accounts accounts = Accounts.BY_NAME;
 
     private ProcessLauncher(Directories directories, ProcessControl processControl) throws IOException {
         this.directories = directories;
@@ -102,6 +106,24 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
         return Optional.of(processControl.userFiles());
     }
 
+    public StoredCopies copies() {
+        return processControl.userFiles();
+    }
+
+    /// A session gets a home only if the home belongs to the account that has the user's name. Call this method before
+    /// the first session starts.
+    public void identifyUsersWith(Accounts registry) {
+        accounts = registry;
+    }
+
+    private Optional<AccountId> accountOf(Owner user) {
+        return user instanceof UserId name ? Optional.of(accounts.idOf(name)) : Optional.empty();
+    }
+
+    private HomeRequest homeOf(Owner user, boolean keepsFiles) {
+        return new HomeRequest(user, accountOf(user), keepsFiles);
+    }
+
     @Override
     public Optional<Path> home(Owner user) {
         return Optional.of(directories.homes().resolve(user.value()));
@@ -109,7 +131,7 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
 
     @Override
     public void awaitHome(Owner user) throws LaunchException, InterruptedException {
-        processControl.userFiles().awaitHome(user);
+        processControl.userFiles().awaitHome(homeOf(user, true));
     }
 
     @Override
@@ -183,7 +205,8 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
                     spec.files(),
                     spec.limits(),
                     spec.port().isPresent(),
-                    spec.keepsFiles()));
+                    spec.keepsFiles(),
+                    accountOf(spec.user())));
         } catch (IllegalArgumentException e) {
             throw new LaunchException("the app cannot be started: " + e.getMessage(), e);
         }
@@ -220,7 +243,7 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
     @Override
     public Box make(SessionId id, Owner user, boolean keepsFiles, Map<String, String> files)
             throws LaunchException, InterruptedException {
-        return processControl.furnish(id, user, keepsFiles, files);
+        return processControl.furnish(id, homeOf(user, keepsFiles), files);
     }
 
     @Override

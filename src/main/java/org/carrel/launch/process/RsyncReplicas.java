@@ -4,40 +4,36 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.HomeLabel.Transfer;
+import org.carrel.domain.home.StoredCopy;
+import org.carrel.domain.home.StoredCopy.Content;
+import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.user.Owner;
 import org.carrel.file.AtomicFile;
-import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.carrel.port.ReplicaFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Replicas made by rsync, which runs with the rights of their user at both ends. The home's end is rsync's daemon,
-/// which serves the home to be read (rsyncd.conf(5)); the replica's end decides where everything goes. They talk over
-/// their standard input and output, so no port is opened.
-///
-/// | name beside the homes | what |
-/// |---|---|
-/// | `.replica.<user>/files` | the replica |
-/// | `.replica.<user>/older/<date>` | what was replaced or deleted there on that day |
-/// | `.replica.<user>/returned` | what is on its way into the home; of no use to anybody |
-/// | `.rsyncd.conf` | settings of the daemon |
+/// Transfers homes with rsync, which runs with the user's rights at both ends. The sending end is an rsync daemon that
+/// only lets its files be read (rsyncd.conf(5)), and the receiving end decides where everything is written. They talk
+/// over standard input and output, so no port is opened.
 final class RsyncReplicas implements ReplicaFiles {
     private static final Logger log = LoggerFactory.getLogger(RsyncReplicas.class);
     private static final Path RSYNC = Path.of("/usr/bin/rsync");
-    private static final int OLDER_DAYS = 7;
-    /// from the last that an end hears of the other to its own end
+    /// rsync accepts at most 20 directories to compare with, and the home is one of them.
+    private static final int MAX_COMPARED_FOLDERS = 19;
+    /// How long rsync may keep running after the other end has closed the connection.
     private static final Duration GOODBYE = Duration.ofSeconds(5);
 
     /// Some files could not be read; the others are there. Source: rsync(1), "EXIT VALUES".
@@ -79,20 +75,19 @@ final class RsyncReplicas implements ReplicaFiles {
             "--timeout=120",
             "--exclude=/.cache/");
 
-    private final Path homes;
-    private final boolean apart;
-    private final LocalHomeFiles.Owners owners;
-    private final UserRemoval removal;
-    private final LocalHomeFiles homeFiles;
+    /// Links the files of the previous replica (`$1`) that a transfer (`$2`) did not bring.
+    private static final String KEEP_UNREADABLE =
+            "exec rsync --recursive --links --perms --times --ignore-existing --link-dest=\"$1\" \"$1/\" \"$2/\"";
 
-    /// @param apart every user has a uid of their own
-    RsyncReplicas(
-            Path homes, boolean apart, LocalHomeFiles.Owners owners, UserRemoval removal, LocalHomeFiles homeFiles) {
+    /// Writes the new files of a transfer to the disk. The other files are links to an earlier transfer.
+    private static final String FLUSH = "exec find \"$1\" -xdev -type f -links 1 -readable -exec sync {} +";
+
+    private final HomesDirectory homes;
+    private final LocalHomeFiles.Owners owners;
+
+    RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) {
         this.homes = homes;
-        this.apart = apart;
         this.owners = owners;
-        this.removal = removal;
-        this.homeFiles = homeFiles;
     }
 
     @Override
@@ -107,133 +102,144 @@ final class RsyncReplicas implements ReplicaFiles {
     }
 
     @Override
-    public void serve(Owner user, InputStream from, OutputStream to) throws IOException, InterruptedException {
+    public void serve(StoredCopy copy, Owner user, InputStream from, OutputStream to)
+            throws IOException, InterruptedException {
+        if (copy.kind() != Kind.HELD) {
+            serve(existingHome(user), user, from, to);
+            return;
+        }
+        try (HomesDirectory.Unsealed held = homes.unseal(copy, user)) {
+            serve(held.directory(), user, from, to);
+        }
+    }
+
+    private Path existingHome(Owner user) throws IOException {
+        if (!homes.find(user, Kind.HOME).exists())
+            throw new IOException("the home directory of " + user + " does not exist on this node");
+        return homes.resolve(user.value());
+    }
+
+    /// The result is not checked here: the receiving end knows whether it got everything.
+    private void serve(Path directory, Owner user, InputStream from, OutputStream to) throws IOException {
         Path settings = homes.resolve(".rsyncd.conf");
         if (Files.notExists(settings) || !Files.readString(settings).equals(SETTINGS))
             AtomicFile.replace(settings, SETTINGS.getBytes(StandardCharsets.UTF_8), "rw-r--r--");
-        try (UserProgram rsync = start(
-                user,
-                List.of(RSYNC.toString(), "--server", "--daemon", "--config=" + settings, "."),
-                Map.of(
-                        "CARREL_UID", Integer.toString(owners.of(user).uid()),
-                        "CARREL_HOME", homeFiles.home(user).toString()))) {
+        List<String> command = List.of(RSYNC.toString(), "--server", "--daemon", "--config=" + settings, ".");
+        Map<String, String> environment =
+                Map.of("CARREL_UID", Integer.toString(owners.of(user).uid()), "CARREL_HOME", directory.toString());
+        try (UserProgram rsync = homes.replica(user).start(command, environment)) {
             talk(rsync, from, to);
-            // the other end knows whether it got everything, and says so
         }
     }
 
     @Override
-    public String receive(Owner user, long bytesPerSecond, InputStream from, OutputStream to)
+    public void receive(Owner user, HomeLabel label, long bytesPerSecond, InputStream from, OutputStream to)
             throws IOException, InterruptedException {
-        directory(user, "older");
-        forgetOldest(user);
-        Path older = replica(user).resolve("older/" + LocalDate.now(ZoneOffset.UTC));
-        return receive(
-                user,
-                directory(user, "files"),
-                bytesPerSecond,
-                List.of(
-                        // users leave out more by a `.rsync-filter`
-                        "-F",
-                        "--delete",
-                        "--delete-excluded",
-                        // all at the end: until then the replica is what it was
-                        "--delete-after",
-                        "--delay-updates",
-                        "--backup",
-                        "--backup-dir=" + older),
-                from,
-                to);
+        Transfer transfer = label.transfer().orElseThrow();
+        ReplicaDirectory replica = homes.replica(user);
+        StoredCopy previous = homes.find(user, Kind.REPLICA);
+        if (previous.label().equals(HomeLabel.NONE) && homes.relabel(previous, label.accountOnly()))
+            previous = previous.with(label.accountOnly());
+        // With -F, users can exclude more files in a `.rsync-filter`.
+        List<String> options = new ArrayList<>(List.of("-F"));
+        if (previous.exists()) options.add("--link-dest=" + replica.current());
+        if (previous.exists() && transfer.verified().equals(transfer.at())) options.add("--checksum");
+        Path incoming = replica.prepare(ReplicaDirectory.INCOMING);
+        try {
+            String missing = receive(user, incoming, bytesPerSecond, options, from, to);
+            if (!missing.isEmpty() && previous.exists()) replica.run(KEEP_UNREADABLE, replica.current(), incoming);
+            // A sender with a lineage has made this check itself. An earlier version of Carrel has not.
+            if (label.lineage().isEmpty()
+                    && previous.content() == Content.FILES
+                    && HomesDirectory.content(incoming) == Content.EMPTY)
+                throw new IOException("the home directory of " + user + " is empty, so its replica was not replaced");
+            replica.run(FLUSH, incoming);
+            homes.commit(previous, label.with(transfer.withMissing(missing)), transfer.at());
+        } finally {
+            replica.delete(incoming);
+        }
     }
 
     @Override
-    public boolean receiveBeside(Owner user, String directory, long bytesPerSecond, InputStream from, OutputStream to)
+    public Optional<String> receiveBeside(
+            Owner user, String folder, long bytesPerSecond, InputStream from, OutputStream to)
             throws IOException, InterruptedException {
-        Path home = homeFiles.home(user);
-        Path returned = directory(user, "returned");
-        String missing = receive(user, returned, bytesPerSecond, List.of("--compare-dest=" + home), from, to);
-        // whoever misses them finds them in the old home, which is kept
-        if (!missing.isEmpty())
-            log.warn(
-                    "could not recover all files from the user's previous home directory user={} missing=\"{}\"",
-                    user,
-                    missing);
-        run(user, "exec find \"$1\" -mindepth 1 -type d -empty -delete", returned);
-        if (isEmpty(returned)) {
-            Files.delete(returned);
-            return false;
+        Path home = existingHome(user);
+        ReplicaDirectory replica = homes.replica(user);
+        Path returned = replica.prepare(ReplicaDirectory.RETURNED);
+        try {
+            String missing = receive(user, returned, bytesPerSecond, comparedWith(home), from, to);
+            // The sender keeps its copy, so an administrator can still find these files.
+            if (!missing.isEmpty())
+                log.warn(
+                        "could not recover all files from the user's previous home directory user={} missing=\"{}\"",
+                        user,
+                        missing);
+            replica.run("exec find \"$1\" -mindepth 1 -type d -empty -delete", returned);
+            if (HomesDirectory.content(returned) == Content.EMPTY) return Optional.empty();
+            replica.run(FLUSH, returned);
+            return Optional.of(HomesDirectory.moveInto(home, returned, folder));
+        } finally {
+            replica.delete(returned);
         }
-        Files.move(returned, home.resolve(directory), StandardCopyOption.ATOMIC_MOVE);
-        return true;
+    }
+
+    /// A former home and its replica may both be returned. Comparing with the earlier folders avoids duplicates.
+    private static List<String> comparedWith(Path home) throws IOException {
+        List<String> options = new ArrayList<>(List.of("--compare-dest=" + home));
+        try (DirectoryStream<Path> folders = Files.newDirectoryStream(home, "from * ????-??-?? ??.??*")) {
+            for (Path folder : folders)
+                if (options.size() <= MAX_COMPARED_FOLDERS && Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS))
+                    options.add("--compare-dest=" + folder);
+        }
+        return options;
     }
 
     @Override
     public void restore(Owner user) throws IOException, InterruptedException {
-        Path files = replica(user).resolve("files");
-        if (!Files.isDirectory(files, LinkOption.NOFOLLOW_LINKS))
-            throw new IOException("this node has no replica of the home directory of " + user);
-        // what had come of a transfer that broke off; rsync(1), "--delay-updates"
-        run(user, "exec find \"$1\" -type d -name .~tmp~ -prune -exec rm -rf {} +", files);
-        homeFiles.setAside(user);
-        Files.move(files, homes.resolve(user.value()), StandardCopyOption.ATOMIC_MOVE);
+        StoredCopy replica = homes.find(user, Kind.REPLICA);
+        if (!replica.exists()) throw new IOException("this node has no replica of the home directory of " + user);
+        if (replica.label().transfer().isEmpty()) homes.replica(user).deletePartialFiles();
+        homes.install(user, homes.replica(user).current(), replica.label());
+        homes.relabel(replica, replica.label().accountOnly());
     }
 
     @Override
-    public void discard(Owner user) throws IOException {
-        Path replica = replica(user);
-        if (!Files.isDirectory(replica, LinkOption.NOFOLLOW_LINKS)) return;
-        for (String name : List.of("files", "older", "returned")) {
-            removal.empty(replica.resolve(name), owners.of(user).uid());
-            Files.deleteIfExists(replica.resolve(name));
-        }
-        Files.delete(replica);
+    public void prune(Owner user, boolean isObsolete, Instant now) throws IOException, InterruptedException {
+        ReplicaDirectory directory = homes.replica(user);
+        StoredCopy replica = homes.find(user, Kind.REPLICA);
+        if (replica.label().transfer().isEmpty()) directory.deletePartialFiles();
+        if (isObsolete && homes.relabel(replica, replica.label().accountOnly())) directory.retire(now);
+        directory.prune(now);
+        if (Files.notExists(directory.root())) homes.relabel(replica, HomeLabel.NONE);
     }
 
-    private Path replica(Owner user) {
-        return homes.resolve(".replica." + user);
-    }
-
-    /// In a directory of root's, so that the user's other programs can't put a link in its place.
-    private Path directory(Owner user, String name) throws IOException {
-        Path replica = replica(user);
-        if (!Files.isDirectory(replica, LinkOption.NOFOLLOW_LINKS)) {
-            Files.createDirectory(replica);
-            SessionDirectory.mode(replica, apart ? 0711 : 0700);
-        }
-        Path directory = replica.resolve(name);
-        if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
-            Files.createDirectory(directory);
-            owners.of(user).take(directory);
-            SessionDirectory.mode(directory, SessionDirectory.MODE_SESSION_ONLY);
-        }
-        return directory;
-    }
-
+    /// @return which files could not be read; empty if all were
     private String receive(
-            Owner user, Path into, long bytesPerSecond, List<String> more, InputStream from, OutputStream to)
+            Owner user, Path into, long bytesPerSecond, List<String> options, InputStream from, OutputStream to)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", OVER_PIPES, "carrel-receive"));
         command.addAll(ALWAYS);
         command.add("--bwlimit=" + Math.max(1, bytesPerSecond >> 10));
-        command.addAll(more);
+        command.addAll(options);
         String otherwise = "could not copy the home directory of " + user;
-        try (UserProgram rsync = start(user, command, Map.of("CARREL_INTO", into + "/"))) {
+        try (UserProgram rsync = homes.replica(user).start(command, Map.of("CARREL_INTO", into + "/"))) {
             talk(rsync, from, to);
             int status = rsync.status(otherwise);
             return switch (status) {
                 case 0, VANISHED -> "";
-                case PARTLY -> rsync.said();
+                case PARTLY -> rsync.said().isEmpty() ? "some files" : rsync.said();
                 default -> throw rsync.failure(otherwise, status);
             };
         }
     }
 
-    /// Until the program has said all it had to say.
+    /// Relays bytes in both directions until rsync closes its output.
     private static void talk(UserProgram rsync, InputStream from, OutputStream to) throws IOException {
         Thread.ofPlatform().daemon().name("replica-in").start(() -> {
             feed(rsync, from);
             try {
-                // it would wait for more until its timeout
+                // Otherwise rsync would wait for more input until its timeout.
                 rsync.endWithin(GOODBYE);
             } catch (InterruptedException closing) {
                 Thread.currentThread().interrupt();
@@ -253,32 +259,7 @@ final class RsyncReplicas implements ReplicaFiles {
                 input.flush();
             }
         } catch (IOException over) {
-            // one of both has ended; the other side hears of it by its own end
-        }
-    }
-
-    private void forgetOldest(Owner user) throws IOException, InterruptedException {
-        run(
-                user,
-                "exec find \"$1\" -mindepth 1 -maxdepth 1 -mtime +" + OLDER_DAYS + " -exec rm -rf {} +",
-                replica(user).resolve("older"));
-    }
-
-    private void run(Owner user, String script, Path directory) throws IOException, InterruptedException {
-        try (UserProgram program =
-                start(user, List.of("/bin/sh", "-c", script, "carrel-replica", directory.toString()), Map.of())) {
-            program.end("could not clean up the replica of the home directory of " + user);
-        }
-    }
-
-    private UserProgram start(Owner user, List<String> command, Map<String, String> environment) throws IOException {
-        FileOwner owner = owners.of(user);
-        return UserProgram.start(apart ? OptionalInt.of(owner.uid()) : OptionalInt.empty(), command, environment);
-    }
-
-    private static boolean isEmpty(Path directory) throws IOException {
-        try (var files = Files.newDirectoryStream(directory)) {
-            return !files.iterator().hasNext();
+            // One end has stopped. The other end notices when its input is closed.
         }
     }
 }

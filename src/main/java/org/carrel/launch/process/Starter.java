@@ -23,7 +23,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import jdk.net.ExtendedSocketOptions;
 import org.carrel.domain.Require;
-import org.carrel.domain.user.Owner;
 import org.carrel.launch.EngineGate;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
@@ -193,21 +192,39 @@ final class Starter implements AutoCloseable {
                 hands.userFiles().setAside(user);
                 yield new Told.Done();
             }
-            case Ask.ServeHome(var user) ->
+            case Ask.ServeCopy(var copy, var user) ->
                 talk(asker, patience, (from, to) -> {
-                    hands.userFiles().serve(user, from, to);
+                    hands.userFiles().serve(copy, user, from, to);
                     return new Told.Done();
                 });
-            case Ask.ReceiveReplica(var user, var beside, var bytesPerSecond) ->
-                talk(asker, patience, (from, to) -> received(user, beside, bytesPerSecond, from, to));
+            case Ask.ReceiveReplica(var user, var label, var bytesPerSecond) ->
+                talk(asker, patience, (from, to) -> {
+                    hands.userFiles().receive(user, label, bytesPerSecond, from, to);
+                    return new Told.Done();
+                });
+            case Ask.ReceiveBeside(var user, var folder, var bytesPerSecond) ->
+                talk(
+                        asker,
+                        patience,
+                        (from, to) -> new Told.Folder(
+                                hands.userFiles().receiveBeside(user, folder, bytesPerSecond, from, to)));
             case Ask.RestoreReplica(var user) -> {
                 hands.userFiles().restore(user);
                 yield new Told.Done();
             }
-            case Ask.DiscardReplica(var user) -> {
-                hands.userFiles().discard(user);
+            case Ask.PruneReplica(var user, var isObsolete, var now) -> {
+                hands.userFiles().prune(user, isObsolete, now);
                 yield new Told.Done();
             }
+            case Ask.Copies() -> new Told.FoundCopies(hands.userFiles().all());
+            case Ask.FindCopy(var user, var kind) ->
+                new Told.FoundCopies(List.of(hands.userFiles().find(user, kind)));
+            case Ask.Relabel(var copy, var label) ->
+                new Told.Changed(hands.userFiles().relabel(copy, label));
+            case Ask.Hold(var copy, var isAccountGone) ->
+                new Told.Changed(hands.userFiles().hold(copy, isAccountGone));
+            case Ask.BringBack(var held, var user, var account, var folder) ->
+                new Told.Folder(hands.userFiles().bringBack(held, user, account, folder));
             case Ask.RSessions() -> new Told.FoundR(hands.rsessions());
             case Ask.Whereabouts() -> new Told.FoundAt(hands.whereabouts());
             case Ask.MeasureR(var session) -> new Told.UsedR(hands.use(session));
@@ -224,8 +241,7 @@ final class Starter implements AutoCloseable {
                 hands.sweep(identity, directories);
                 yield new Told.Done();
             }
-            case Ask.Furnish(var id, var user, var keepsFiles, var files) ->
-                new Told.Furnished(hands.furnish(id, user, keepsFiles, files));
+            case Ask.Furnish(var id, var home, var files) -> new Told.Furnished(hands.furnish(id, home, files));
             case Ask.ReplaceFile(var id, var name, var text) -> {
                 hands.replaceFile(id, name, text);
                 yield new Told.Done();
@@ -234,8 +250,8 @@ final class Starter implements AutoCloseable {
                 hands.empty(id);
                 yield new Told.Done();
             }
-            case Ask.AwaitHome(var user) -> {
-                hands.userFiles().awaitHome(user);
+            case Ask.AwaitHome(var home) -> {
+                hands.userFiles().awaitHome(home);
                 yield new Told.Done();
             }
             case Ask.HungFiles() -> new Told.HungFiles(hands.userFiles().hungFiles());
@@ -260,13 +276,6 @@ final class Starter implements AutoCloseable {
             ChunkedBytes.end(asker);
             throw failed;
         }
-    }
-
-    private Told received(Owner user, String beside, long bytesPerSecond, InputStream from, OutputStream to)
-            throws IOException, InterruptedException {
-        return beside.isEmpty()
-                ? new Told.Received(true, hands.userFiles().receive(user, bytesPerSecond, from, to))
-                : new Told.Received(hands.userFiles().receiveBeside(user, beside, bytesPerSecond, from, to), "");
     }
 
     /// Nothing for an asker who has died meanwhile: its successor has looked what runs, and would never find it.

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.carrel.domain.session.SessionId;
-import org.carrel.domain.user.Owner;
 import org.carrel.launch.Boxes;
 import org.carrel.launch.Forks;
 import org.carrel.launch.LaunchException;
@@ -46,10 +45,10 @@ final class StarterClient implements ProcessControl {
     }
 
     @Override
-    public Boxes.Box furnish(SessionId id, Owner user, boolean keepsFiles, Map<String, String> files)
+    public Boxes.Box furnish(SessionId id, HomeRequest home, Map<String, String> files)
             throws LaunchException, InterruptedException {
         try {
-            return switch (starter.exchange(new Ask.Furnish(id, user, keepsFiles, files))) {
+            return switch (starter.exchange(new Ask.Furnish(id, home, files))) {
                 case Told.Furnished(var box) -> box;
                 case Told.Refused(var sentence) -> throw new LaunchException(sentence);
                 case Told other -> throw StarterConnection.unasked(other);

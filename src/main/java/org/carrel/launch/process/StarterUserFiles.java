@@ -4,8 +4,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.StoredCopy;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.process.StarterWords.Ask;
@@ -14,9 +18,9 @@ import org.carrel.launch.process.StarterWords.Told;
 /// Users' files in the hands of the privileged starter.
 record StarterUserFiles(StarterConnection starter) implements UserFiles {
     @Override
-    public void awaitHome(Owner user) throws LaunchException, InterruptedException {
+    public void awaitHome(HomeRequest request) throws LaunchException, InterruptedException {
         try {
-            switch (starter.exchange(new Ask.AwaitHome(user))) {
+            switch (starter.exchange(new Ask.AwaitHome(request))) {
                 case Told.Done() -> {}
                 case Told.Refused(var sentence) -> throw new LaunchException(sentence);
                 case Told other -> throw StarterConnection.unasked(other);
@@ -24,7 +28,8 @@ record StarterUserFiles(StarterConnection starter) implements UserFiles {
         } catch (InterruptedIOException e) {
             throw new InterruptedException(e.getMessage());
         } catch (IOException e) {
-            throw new LaunchException("could not access the files of the user " + user + ": " + e.getMessage(), e);
+            throw new LaunchException(
+                    "could not access the files of the user " + request.user() + ": " + e.getMessage(), e);
         }
     }
 
@@ -89,23 +94,20 @@ record StarterUserFiles(StarterConnection starter) implements UserFiles {
     }
 
     @Override
-    public void serve(Owner user, InputStream from, OutputStream to) throws IOException {
-        StarterConnection.done(bothWays(new Ask.ServeHome(user), from, to));
+    public void serve(StoredCopy copy, Owner user, InputStream from, OutputStream to) throws IOException {
+        StarterConnection.done(bothWays(new Ask.ServeCopy(copy, user), from, to));
     }
 
     @Override
-    public String receive(Owner user, long bytesPerSecond, InputStream from, OutputStream to) throws IOException {
-        Told told = bothWays(new Ask.ReceiveReplica(user, "", bytesPerSecond), from, to);
-        if (told instanceof Told.Received(var _, var missing)) return missing;
-        throw StarterConnection.unasked(told);
-    }
-
-    @Override
-    public boolean receiveBeside(Owner user, String directory, long bytesPerSecond, InputStream from, OutputStream to)
+    public void receive(Owner user, HomeLabel label, long bytesPerSecond, InputStream from, OutputStream to)
             throws IOException {
-        Told told = bothWays(new Ask.ReceiveReplica(user, directory, bytesPerSecond), from, to);
-        if (told instanceof Told.Received(var isAnything, var _)) return isAnything;
-        throw StarterConnection.unasked(told);
+        StarterConnection.done(bothWays(new Ask.ReceiveReplica(user, label, bytesPerSecond), from, to));
+    }
+
+    @Override
+    public Optional<String> receiveBeside(
+            Owner user, String folder, long bytesPerSecond, InputStream from, OutputStream to) throws IOException {
+        return folder(bothWays(new Ask.ReceiveBeside(user, folder, bytesPerSecond), from, to));
     }
 
     @Override
@@ -114,8 +116,49 @@ record StarterUserFiles(StarterConnection starter) implements UserFiles {
     }
 
     @Override
-    public void discard(Owner user) throws IOException {
-        starter.run(new Ask.DiscardReplica(user));
+    public void prune(Owner user, boolean isObsolete, Instant now) throws IOException {
+        starter.run(new Ask.PruneReplica(user, isObsolete, now));
+    }
+
+    @Override
+    public List<StoredCopy> all() throws IOException {
+        return copies(starter.exchange(new Ask.Copies()));
+    }
+
+    @Override
+    public StoredCopy find(Owner user, StoredCopy.Kind kind) throws IOException {
+        return copies(starter.exchange(new Ask.FindCopy(user, kind))).getFirst();
+    }
+
+    @Override
+    public boolean relabel(StoredCopy copy, HomeLabel label) throws IOException {
+        return changed(starter.exchange(new Ask.Relabel(copy, label)));
+    }
+
+    @Override
+    public boolean hold(StoredCopy copy, boolean isAccountGone) throws IOException {
+        return changed(starter.exchange(new Ask.Hold(copy, isAccountGone)));
+    }
+
+    @Override
+    public Optional<String> bringBack(StoredCopy held, Owner user, AccountId account, String folder)
+            throws IOException {
+        return folder(starter.exchange(new Ask.BringBack(held, user, account, folder)));
+    }
+
+    private static List<StoredCopy> copies(Told told) throws IOException {
+        if (told instanceof Told.FoundCopies(var all)) return all;
+        throw StarterConnection.unasked(told);
+    }
+
+    private static boolean changed(Told told) throws IOException {
+        if (told instanceof Told.Changed(var isChanged)) return isChanged;
+        throw StarterConnection.unasked(told);
+    }
+
+    private static Optional<String> folder(Told told) throws IOException {
+        if (told instanceof Told.Folder(var name)) return name;
+        throw StarterConnection.unasked(told);
     }
 
     private Told bothWays(Ask ask, InputStream from, OutputStream to) throws IOException {

@@ -17,8 +17,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.launch.Boxes;
 import org.carrel.launch.Forks.Child;
@@ -48,7 +51,7 @@ import org.carrel.launch.process.StarterWords.Told;
 /// well-formed to its last byte, and `IllegalArgumentException` for members that can't be.
 final class StarterWire {
     static final int MOST_ASKED = 1024 * 1024;
-    static final int MOST_TOLD = 4 * 1024 * 1024;
+    static final int MOST_TOLD = 16 * 1024 * 1024;
     private static final int MOST_SET = 2 * 1024 * 1024;
 
     private StarterWire() {}
@@ -64,10 +67,16 @@ final class StarterWire {
         PACK,
         UNPACK,
         SET_ASIDE,
-        SERVE_HOME,
+        SERVE_COPY,
         RECEIVE_REPLICA,
         RESTORE_REPLICA,
-        DISCARD_REPLICA,
+        RECEIVE_BESIDE,
+        PRUNE_REPLICA,
+        COPIES,
+        FIND_COPY,
+        RELABEL,
+        HOLD,
+        BRING_BACK,
         RSESSIONS,
         WHEREABOUTS,
         MEASURE_R,
@@ -95,7 +104,9 @@ final class StarterWire {
         FOUND_CHILDREN,
         FURNISHED,
         HUNG_FILES,
-        RECEIVED,
+        FOUND_COPIES,
+        CHANGED,
+        FOLDER,
         REFUSED,
         FAILED,
         FOUND_HOMES,
@@ -153,14 +164,43 @@ final class StarterWire {
                 case Ask.Homes() -> begin(out, Verb.HOMES);
                 case Ask.Unpack(var user) -> write(begin(out, Verb.UNPACK), user.value());
                 case Ask.SetAside(var user) -> write(begin(out, Verb.SET_ASIDE), user.value());
-                case Ask.ServeHome(var user) -> write(begin(out, Verb.SERVE_HOME), user.value());
-                case Ask.ReceiveReplica(var user, var beside, var bytesPerSecond) -> {
+                case Ask.ServeCopy(var copy, var user) -> {
+                    write(begin(out, Verb.SERVE_COPY), copy);
+                    write(out, user.value());
+                }
+                case Ask.ReceiveReplica(var user, var label, var bytesPerSecond) -> {
                     write(begin(out, Verb.RECEIVE_REPLICA), user.value());
-                    write(out, beside);
+                    write(out, label.text());
+                    out.writeLong(bytesPerSecond);
+                }
+                case Ask.ReceiveBeside(var user, var folder, var bytesPerSecond) -> {
+                    write(begin(out, Verb.RECEIVE_BESIDE), user.value());
+                    write(out, folder);
                     out.writeLong(bytesPerSecond);
                 }
                 case Ask.RestoreReplica(var user) -> write(begin(out, Verb.RESTORE_REPLICA), user.value());
-                case Ask.DiscardReplica(var user) -> write(begin(out, Verb.DISCARD_REPLICA), user.value());
+                case Ask.PruneReplica(var user, var isObsolete, var now) -> {
+                    write(begin(out, Verb.PRUNE_REPLICA), user.value());
+                    out.writeBoolean(isObsolete);
+                    out.writeLong(now.toEpochMilli());
+                }
+                case Ask.Copies() -> begin(out, Verb.COPIES);
+                case Ask.FindCopy(var user, var kind) -> {
+                    write(begin(out, Verb.FIND_COPY), user.value());
+                    begin(out, kind);
+                }
+                case Ask.Relabel(var copy, var label) -> {
+                    write(begin(out, Verb.RELABEL), copy);
+                    write(out, label.text());
+                }
+                case Ask.Hold(var copy, var isAccountGone) -> {
+                    write(begin(out, Verb.HOLD), copy);
+                    out.writeBoolean(isAccountGone);
+                }
+                case Ask.BringBack(var held, var user, var account, var folder) -> {
+                    write(begin(out, Verb.BRING_BACK), held);
+                    for (String text : List.of(user.value(), account.value(), folder)) write(out, text);
+                }
                 case Ask.RSessions() -> begin(out, Verb.RSESSIONS);
                 case Ask.Whereabouts() -> begin(out, Verb.WHEREABOUTS);
                 case Ask.MeasureR(var session) -> write(begin(out, Verb.MEASURE_R), session);
@@ -174,10 +214,9 @@ final class StarterWire {
                     write(begin(out, Verb.SWEEP), identity);
                     write(out, directories);
                 }
-                case Ask.Furnish(var id, var user, var keepsFiles, var files) -> {
+                case Ask.Furnish(var id, var home, var files) -> {
                     write(begin(out, Verb.FURNISH), id.value());
-                    write(out, user.value());
-                    out.writeBoolean(keepsFiles);
+                    write(out, home);
                     write(out, files);
                 }
                 case Ask.ReplaceFile(var id, var name, var text) -> {
@@ -187,7 +226,7 @@ final class StarterWire {
                 }
                 case Ask.Empty(var id) -> write(begin(out, Verb.EMPTY), id.value());
                 case Ask.Engine() -> begin(out, Verb.ENGINE);
-                case Ask.AwaitHome(var user) -> write(begin(out, Verb.AWAIT_HOME), user.value());
+                case Ask.AwaitHome(var home) -> write(begin(out, Verb.AWAIT_HOME), home);
                 case Ask.HungFiles() -> begin(out, Verb.HUNG_FILES);
             }
         });
@@ -206,10 +245,18 @@ final class StarterWire {
             case HOMES -> new Ask.Homes();
             case UNPACK -> new Ask.Unpack(Owner.parse(text(in)));
             case SET_ASIDE -> new Ask.SetAside(Owner.parse(text(in)));
-            case SERVE_HOME -> new Ask.ServeHome(Owner.parse(text(in)));
-            case RECEIVE_REPLICA -> new Ask.ReceiveReplica(Owner.parse(text(in)), text(in), in.getLong());
+            case SERVE_COPY -> new Ask.ServeCopy(copy(in), Owner.parse(text(in)));
+            case RECEIVE_REPLICA ->
+                new Ask.ReceiveReplica(Owner.parse(text(in)), HomeLabel.parse(text(in)), in.getLong());
+            case RECEIVE_BESIDE -> new Ask.ReceiveBeside(Owner.parse(text(in)), text(in), in.getLong());
             case RESTORE_REPLICA -> new Ask.RestoreReplica(Owner.parse(text(in)));
-            case DISCARD_REPLICA -> new Ask.DiscardReplica(Owner.parse(text(in)));
+            case PRUNE_REPLICA ->
+                new Ask.PruneReplica(Owner.parse(text(in)), yes(in), Instant.ofEpochMilli(in.getLong()));
+            case COPIES -> new Ask.Copies();
+            case FIND_COPY -> new Ask.FindCopy(Owner.parse(text(in)), oneOf(in, StoredCopy.Kind.values()));
+            case RELABEL -> new Ask.Relabel(copy(in), HomeLabel.parse(text(in)));
+            case HOLD -> new Ask.Hold(copy(in), yes(in));
+            case BRING_BACK -> new Ask.BringBack(copy(in), Owner.parse(text(in)), new AccountId(text(in)), text(in));
             case RSESSIONS -> new Ask.RSessions();
             case WHEREABOUTS -> new Ask.Whereabouts();
             case MEASURE_R -> new Ask.MeasureR(rsession(in));
@@ -217,11 +264,11 @@ final class StarterWire {
             case CHILDREN -> new Ask.Children(identity(in));
             case END_CHILD -> new Ask.EndChild(identity(in), in.getLong());
             case SWEEP -> new Ask.Sweep(identity(in), text(in));
-            case FURNISH -> new Ask.Furnish(new SessionId(text(in)), Owner.parse(text(in)), yes(in), map(in));
+            case FURNISH -> new Ask.Furnish(new SessionId(text(in)), homeRequest(in), map(in));
             case REPLACE_FILE -> new Ask.ReplaceFile(new SessionId(text(in)), text(in), text(in));
             case EMPTY -> new Ask.Empty(new SessionId(text(in)));
             case ENGINE -> new Ask.Engine();
-            case AWAIT_HOME -> new Ask.AwaitHome(Owner.parse(text(in)));
+            case AWAIT_HOME -> new Ask.AwaitHome(homeRequest(in));
             case HUNG_FILES -> new Ask.HungFiles();
         });
     }
@@ -274,10 +321,12 @@ final class StarterWire {
                     begin(out, Answer.PACKED).writeInt(unreadable.size());
                     for (String message : unreadable) write(out, message);
                 }
-                case Told.Received(var isAnything, var missing) -> {
-                    begin(out, Answer.RECEIVED).writeBoolean(isAnything);
-                    write(out, missing);
+                case Told.FoundCopies(var all) -> {
+                    begin(out, Answer.FOUND_COPIES).writeInt(all.size());
+                    for (StoredCopy copy : all) write(out, copy);
                 }
+                case Told.Changed(var isChanged) -> begin(out, Answer.CHANGED).writeBoolean(isChanged);
+                case Told.Folder(var name) -> write(begin(out, Answer.FOLDER), name.orElse(""));
                 case Told.Refused(var sentence) -> write(begin(out, Answer.REFUSED), sentence);
                 case Told.Failed(var sentence) -> write(begin(out, Answer.FAILED), sentence);
             }
@@ -301,7 +350,9 @@ final class StarterWire {
                         in.getInt(), in.getInt(), list(in, ByteBuffer::getInt), yes(in), text(in), text(in)));
             case HUNG_FILES -> new Told.HungFiles(list(in, StarterWire::text));
             case PACKED -> new Told.Packed(list(in, StarterWire::text));
-            case RECEIVED -> new Told.Received(yes(in), text(in));
+            case FOUND_COPIES -> new Told.FoundCopies(list(in, StarterWire::copy));
+            case CHANGED -> new Told.Changed(yes(in));
+            case FOLDER -> new Told.Folder(optionalText(in));
             case REFUSED -> new Told.Refused(text(in));
             case FAILED -> new Told.Failed(text(in));
         });
@@ -340,6 +391,19 @@ final class StarterWire {
         out.writeLong(job.limits().memoryBytes());
         out.writeBoolean(job.ownNetwork());
         out.writeBoolean(job.keepsFiles());
+        write(out, job.account().map(AccountId::value).orElse(""));
+    }
+
+    private static void write(DataOutputStream out, HomeRequest home) throws IOException {
+        write(out, home.user().value());
+        write(out, home.account().map(AccountId::value).orElse(""));
+        out.writeBoolean(home.keepsFiles());
+    }
+
+    private static void write(DataOutputStream out, StoredCopy copy) throws IOException {
+        write(out, copy.user().value());
+        write(begin(out, copy.kind()), copy.time());
+        write(begin(out, copy.content()), copy.label().text());
     }
 
     private static void write(DataOutputStream out, Identity identity) throws IOException {
@@ -419,6 +483,23 @@ final class StarterWire {
                 new FileOwner(in.getInt(), in.getInt()));
     }
 
+    private static HomeRequest homeRequest(ByteBuffer in) throws IOException {
+        return new HomeRequest(Owner.parse(text(in)), optionalText(in).map(AccountId::new), yes(in));
+    }
+
+    private static StoredCopy copy(ByteBuffer in) throws IOException {
+        return new StoredCopy(
+                Owner.parse(text(in)),
+                oneOf(in, StoredCopy.Kind.values()),
+                text(in),
+                oneOf(in, StoredCopy.Content.values()),
+                HomeLabel.parse(text(in)));
+    }
+
+    private static Optional<String> optionalText(ByteBuffer in) throws IOException {
+        return Optional.of(text(in)).filter(text -> !text.isEmpty());
+    }
+
     private static Job job(ByteBuffer in) throws IOException {
         return new Job(
                 new SessionId(text(in)),
@@ -429,7 +510,8 @@ final class StarterWire {
                 map(in),
                 new ResourceLimits(in.getInt(), in.getInt(), in.getLong()),
                 yes(in),
-                yes(in));
+                yes(in),
+                optionalText(in).map(AccountId::new));
     }
 
     private static Identity identity(ByteBuffer in) throws IOException {

@@ -1,8 +1,13 @@
 package org.carrel.launch.process;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.launch.Boxes;
 import org.carrel.launch.Forks.Child;
@@ -75,17 +80,34 @@ final class StarterWords {
         record SetAside(Owner user) implements Ask {}
 
         /// told frames, then `Done`; frames are awaited meanwhile
-        record ServeHome(Owner user) implements Ask {}
+        record ServeCopy(StoredCopy copy, Owner user) implements Ask {}
 
-        /// told frames, then `Received`; frames are awaited meanwhile
-        /// @param beside directory in the user's home; empty: into the replica
-        record ReceiveReplica(Owner user, String beside, long bytesPerSecond) implements Ask {}
+        /// told frames, then `Done`; frames are awaited meanwhile
+        record ReceiveReplica(Owner user, HomeLabel label, long bytesPerSecond) implements Ask {}
+
+        /// told frames, then `Folder`; frames are awaited meanwhile
+        record ReceiveBeside(Owner user, String folder, long bytesPerSecond) implements Ask {}
 
         /// told `Done`
         record RestoreReplica(Owner user) implements Ask {}
 
         /// told `Done`
-        record DiscardReplica(Owner user) implements Ask {}
+        record PruneReplica(Owner user, boolean isObsolete, Instant now) implements Ask {}
+
+        /// told `FoundCopies`
+        record Copies() implements Ask {}
+
+        /// told `FoundCopies` with one copy
+        record FindCopy(Owner user, StoredCopy.Kind kind) implements Ask {}
+
+        /// told `Changed`
+        record Relabel(StoredCopy copy, HomeLabel label) implements Ask {}
+
+        /// told `Changed`
+        record Hold(StoredCopy copy, boolean isAccountGone) implements Ask {}
+
+        /// told `Folder`
+        record BringBack(StoredCopy held, Owner user, AccountId account, String folder) implements Ask {}
 
         /// told `FoundR`
         record RSessions() implements Ask {}
@@ -109,7 +131,7 @@ final class StarterWords {
         record Sweep(Identity identity, String directories) implements Ask {}
 
         /// told `Furnished` or `Refused`
-        record Furnish(SessionId id, Owner user, boolean keepsFiles, Map<String, String> files) implements Ask {
+        record Furnish(SessionId id, HomeRequest home, Map<String, String> files) implements Ask {
             public Furnish {
                 files = Job.checked(files);
             }
@@ -125,7 +147,7 @@ final class StarterWords {
         record Engine() implements Ask {}
 
         /// told `Done` or `Refused`
-        record AwaitHome(Owner user) implements Ask {}
+        record AwaitHome(HomeRequest home) implements Ask {}
 
         /// told `HungFiles`
         record HungFiles() implements Ask {}
@@ -180,9 +202,16 @@ final class StarterWords {
             }
         }
 
-        /// @param isAnything something was another than here
-        /// @param missing    as of `ReplicaFiles.receive`
-        record Received(boolean isAnything, String missing) implements Told {}
+        record FoundCopies(List<StoredCopy> all) implements Told {
+            public FoundCopies {
+                all = List.copyOf(all);
+            }
+        }
+
+        record Changed(boolean isChanged) implements Told {}
+
+        /// @param name of the folder that was created in a home, if any
+        record Folder(Optional<String> name) implements Told {}
 
         /// @param unreadable as `HomeFiles.packInUse` returns them
         record Packed(List<String> unreadable) implements Told {

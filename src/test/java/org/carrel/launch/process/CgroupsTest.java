@@ -214,7 +214,17 @@ class CgroupsTest {
     void a_session_begins_without_limits_when_systemd_does_not_answer() throws Exception {
         Directories directories = Directories.below(temporary.resolve("state"), temporary.resolve("r"));
         ProcessControl processControl = LocalProcessControl.ofOneUid(directories, Cgroups.none());
-        Job job = new Job(ID, new UserId("ada"), List.of("sleep", "60"), Map.of(), "", Map.of(), LIMITS, false, false);
+        Job job = new Job(
+                ID,
+                new UserId("ada"),
+                List.of("sleep", "60"),
+                Map.of(),
+                "",
+                Map.of(),
+                LIMITS,
+                false,
+                false,
+                Optional.empty());
         SessionDirectory sessionDirectory = SessionDirectory.of(directories, ID);
         sessionDirectory.make(SessionDirectory.FileOwner.self(), SessionDirectory.FileOwner.self(), false, Map.of());
         Cgroups.Way waits =

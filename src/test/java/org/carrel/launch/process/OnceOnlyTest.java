@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
@@ -43,7 +44,8 @@ class OnceOnlyTest {
     private Identity start(SessionId id, String script) throws Exception {
         Owner once = new Visitor(id.value());
         List<String> command = List.of("sh", "-c", script);
-        return hands.start(new Job(id, once, command, Map.of(), "", Map.of(), ResourceLimits.NONE, false, false));
+        return hands.start(new Job(
+                id, once, command, Map.of(), "", Map.of(), ResourceLimits.NONE, false, false, Optional.empty()));
     }
 
     private String log(SessionId id) throws Exception {

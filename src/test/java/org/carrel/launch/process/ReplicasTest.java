@@ -13,8 +13,16 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.Lineage;
+import org.carrel.domain.home.StoredCopy.Kind;
+import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.UserId;
 import org.carrel.port.ReplicaFiles;
 import org.carrel.support.Needs;
@@ -28,6 +36,9 @@ import org.junit.jupiter.api.io.TempDir;
 class ReplicasTest {
     private static final UserId ADA = new UserId("ada");
     private static final long FAST = 1 << 30;
+    private static final Instant NOW = Instant.parse("2026-01-02T10:00:00Z");
+    private static final HomeLabel.Transfer TRANSFER =
+            new HomeLabel.Transfer(new NodeName("n1"), NOW, Instant.EPOCH, "");
 
     @TempDir
     Path root;
@@ -65,7 +76,11 @@ class ReplicasTest {
             threads.submit(() -> {
                 n1.replicas()
                         .orElseThrow()
-                        .serve(ADA, Channels.newInputStream(back.source()), Channels.newOutputStream(there.sink()));
+                        .serve(
+                                n1.copies().find(ADA, Kind.HOME),
+                                ADA,
+                                Channels.newInputStream(back.source()),
+                                Channels.newOutputStream(there.sink()));
                 return null;
             });
             return receiving.over(n2.replicas().orElseThrow(), fromHome, toHome);
@@ -73,11 +88,25 @@ class ReplicasTest {
     }
 
     private String copy() throws Exception {
-        return between((files, from, to) -> files.receive(ADA, FAST, from, to));
+        return copy(HomeLabel.NONE.with(Lineage.start(UUID.randomUUID())));
+    }
+
+    /// @return which files are missing
+    private String copy(HomeLabel label) throws Exception {
+        return between((files, from, to) -> {
+            files.receive(ADA, label.with(TRANSFER), FAST, from, to);
+            return n2.copies()
+                    .find(ADA, Kind.REPLICA)
+                    .label()
+                    .transfer()
+                    .orElseThrow()
+                    .missing();
+        });
     }
 
     private boolean returned() throws Exception {
-        return between((files, from, to) -> files.receiveBeside(ADA, "from n1", FAST, from, to));
+        return between((files, from, to) -> files.receiveBeside(ADA, "from n1", FAST, from, to))
+                .isPresent();
     }
 
     @Test
@@ -110,6 +139,7 @@ class ReplicasTest {
     void what_is_replaced_or_deleted_is_kept_beside_the_replica() throws Exception {
         Files.writeString(home.resolve("note"), "first");
         Files.writeString(home.resolve("gone"), "deleted by mistake");
+        Files.writeString(home.resolve("same"), "stored once");
         copy();
         Files.writeString(home.resolve("note"), "written half");
         Files.delete(home.resolve("gone"));
@@ -117,11 +147,13 @@ class ReplicasTest {
         assertThat(replica.resolve("files/note")).hasContent("written half");
         assertThat(replica.resolve("files/gone")).doesNotExist();
         Path older;
-        try (Stream<Path> days = Files.list(replica.resolve("older"))) {
+        try (Stream<Path> days = Files.list(replica.resolve("snapshots"))) {
             older = days.findFirst().orElseThrow();
         }
         assertThat(older.resolve("note")).hasContent("first");
         assertThat(older.resolve("gone")).hasContent("deleted by mistake");
+        assertThat(Files.isSameFile(older.resolve("same"), replica.resolve("files/same")))
+                .isTrue();
     }
 
     @Test
@@ -135,7 +167,7 @@ class ReplicasTest {
         assertThat(there.resolve("note")).hasContent("dear");
         assertThat(there.resolve("of before")).doesNotExist();
         assertThatThrownBy(() -> n2.replicas().orElseThrow().restore(ADA)).hasMessageContaining("no replica");
-        n2.replicas().orElseThrow().discard(ADA);
+        n2.replicas().orElseThrow().prune(ADA, true, NOW);
         assertThat(replica).doesNotExist();
         assertThat(there.resolve("note")).hasContent("dear");
     }
@@ -172,10 +204,87 @@ class ReplicasTest {
         copy();
         assertThatThrownBy(() -> n2.replicas()
                         .orElseThrow()
-                        .receive(ADA, FAST, InputStream.nullInputStream(), OutputStream.nullOutputStream()))
+                        .receive(
+                                ADA,
+                                HomeLabel.NONE.with(TRANSFER),
+                                FAST,
+                                InputStream.nullInputStream(),
+                                OutputStream.nullOutputStream()))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("could not copy the home directory");
         assertThat(replica.resolve("files/note")).hasContent("first");
         assertThat(Files.exists(replica, LinkOption.NOFOLLOW_LINKS)).isTrue();
+    }
+
+    @Test
+    void an_obsolete_replica_stays_for_a_week_as_a_snapshot() throws Exception {
+        Files.writeString(Files.createDirectory(home.resolve("read-only")).resolve("note"), "dear");
+        home.resolve("read-only").toFile().setReadOnly();
+        copy();
+        n2.replicas().orElseThrow().prune(ADA, true, NOW);
+        assertThat(replica.resolve("files")).doesNotExist();
+        assertThat(replica.resolve("snapshots/20260102-100000-000/read-only/note"))
+                .hasContent("dear");
+        n2.replicas().orElseThrow().prune(ADA, false, NOW.plus(Duration.ofDays(9)));
+        assertThat(replica).doesNotExist();
+        assertThat(n2.copies().all()).isEmpty();
+        home.resolve("read-only").toFile().setWritable(true);
+    }
+
+    @Test
+    void an_empty_home_from_an_earlier_version_does_not_replace_the_replica() throws Exception {
+        Files.writeString(home.resolve("note"), "dear");
+        copy(HomeLabel.NONE);
+        Files.delete(home.resolve("note"));
+        assertThatThrownBy(() -> copy(HomeLabel.NONE)).hasMessageContaining("is empty");
+        assertThat(replica.resolve("files/note")).hasContent("dear");
+    }
+
+    @Test
+    void the_partial_files_of_an_earlier_version_are_deleted() throws Exception {
+        Files.writeString(
+                Files.createDirectories(replica.resolve("files/.~tmp~")).resolve("large"), "half");
+        Files.writeString(replica.resolve("files/note"), "dear");
+        n2.replicas().orElseThrow().prune(ADA, false, NOW);
+        assertThat(replica.resolve("files/.~tmp~")).doesNotExist();
+        assertThat(replica.resolve("files/note")).hasContent("dear");
+    }
+
+    @Test
+    void a_crash_between_the_two_renames_leaves_a_usable_replica() throws Exception {
+        Files.writeString(home.resolve("note"), "first");
+        copy();
+        Files.move(replica.resolve("files"), replica.resolve("complete"));
+        assertThat(n2.copies().find(ADA, Kind.REPLICA).exists()).isTrue();
+        Files.writeString(home.resolve("note"), "the second");
+        copy();
+        assertThat(replica.resolve("files/note")).hasContent("the second");
+        assertThat(replica.resolve("complete")).doesNotExist();
+    }
+
+    @Test
+    void the_label_travels_in_the_archive_and_an_ordinary_tar_ignores_it() throws Exception {
+        Files.writeString(home.resolve("note"), "dear");
+        n1.awaitHome(ADA);
+        Path archive = root.resolve("home.tar");
+        try (OutputStream to = Files.newOutputStream(archive)) {
+            n1.homes().orElseThrow().pack(ADA, to);
+        }
+        try (InputStream from = Files.newInputStream(archive)) {
+            n2.homes().orElseThrow().unpack(ADA, from);
+        }
+        assertThat(n2.copies().all())
+                .isEqualTo(n1.copies().all())
+                .allMatch(copy -> copy.label().lineage().isPresent());
+
+        Process tar = new ProcessBuilder("tar", "--list", "--file=" + archive)
+                .redirectErrorStream(true)
+                .start();
+        assertThat(tar.getInputStream()).hasContent("./\n./note");
+        assertThat(tar.waitFor()).isZero();
+        try (TarArchiveInputStream entries = new TarArchiveInputStream(Files.newInputStream(archive))) {
+            assertThat(entries.getNextEntry().getName()).isEqualTo("./");
+            assertThat(entries.getNextEntry().getName()).isEqualTo("./note");
+        }
     }
 }

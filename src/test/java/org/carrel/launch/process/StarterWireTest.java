@@ -15,8 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.Lineage;
+import org.carrel.domain.home.StoredCopy;
+import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.Boxes;
 import org.carrel.launch.Forks.Child;
@@ -34,6 +39,13 @@ class StarterWireTest {
     private static final UserId ADA = new UserId("ada");
     private static final Identity IDENTITY = new Identity(ID, 4242, 987_654_321L, "a-boot-id", 70_000);
     private static final RSession R = new RSession(4243, 987_654_322L, "a-boot-id", 1001);
+    private static final AccountId ACCOUNT = new AccountId("ada~0");
+    private static final HomeLabel LABEL = HomeLabel.NONE
+            .with(ACCOUNT)
+            .with(Lineage.parse("5f2c,a1.1:7,b3.2:9"))
+            .with(new HomeLabel.Transfer(new NodeName("n1"), Instant.ofEpochMilli(5), Instant.EPOCH, "one file"));
+    private static final StoredCopy HELD =
+            new StoredCopy(ADA, StoredCopy.Kind.HELD, "20260102-100000-000", StoredCopy.Content.FILES, LABEL);
     private static final Job JOB = new Job(
             ID,
             ADA,
@@ -43,7 +55,8 @@ class StarterWireTest {
             Map.of("app.R", "shiny::runApp()\n", "x", ""),
             new ResourceLimits(1500, 2500, 1L << 33),
             true,
-            false);
+            false,
+            Optional.of(ACCOUNT));
 
     private static final List<Ask> ASKS = List.of(
             new Ask.Start(JOB),
@@ -57,10 +70,16 @@ class StarterWireTest {
             new Ask.Homes(),
             new Ask.Unpack(ADA),
             new Ask.SetAside(ADA),
-            new Ask.ServeHome(ADA),
-            new Ask.ReceiveReplica(ADA, "from n3, 2026-12-23", 1L << 40),
+            new Ask.ServeCopy(HELD, ADA),
+            new Ask.ReceiveReplica(ADA, LABEL, 1L << 40),
+            new Ask.ReceiveBeside(ADA, "from n3, 2026-12-23", 1L << 40),
             new Ask.RestoreReplica(ADA),
-            new Ask.DiscardReplica(ADA),
+            new Ask.PruneReplica(ADA, true, Instant.ofEpochMilli(1234)),
+            new Ask.Copies(),
+            new Ask.FindCopy(ADA, StoredCopy.Kind.REPLICA),
+            new Ask.Relabel(HELD, HomeLabel.NONE),
+            new Ask.Hold(HELD, true),
+            new Ask.BringBack(HELD, ADA, ACCOUNT, "from n1"),
             new Ask.RSessions(),
             new Ask.Whereabouts(),
             new Ask.MeasureR(R),
@@ -68,11 +87,11 @@ class StarterWireTest {
             new Ask.Children(IDENTITY),
             new Ask.EndChild(IDENTITY, 77),
             new Ask.Sweep(IDENTITY, "rserve/conn"),
-            new Ask.Furnish(ID, ADA, true, Map.of("note", "text")),
+            new Ask.Furnish(ID, new HomeRequest(ADA, Optional.of(ACCOUNT), true), Map.of("note", "text")),
             new Ask.ReplaceFile(ID, "note", "text"),
             new Ask.Empty(ID),
             new Ask.Engine(),
-            new Ask.AwaitHome(ADA),
+            new Ask.AwaitHome(new HomeRequest(ADA, Optional.empty(), false)),
             new Ask.HungFiles());
 
     private static final List<Told> TOLD = List.of(
@@ -81,7 +100,9 @@ class StarterWireTest {
             new Told.Used(new Usage(Long.MAX_VALUE, 1L << 40, 17)),
             new Told.Found(List.of()),
             new Told.Found(List.of(IDENTITY, IDENTITY)),
-            new Told.Received(true, "one file"),
+            new Told.FoundCopies(List.of(HELD)),
+            new Told.Changed(true),
+            new Told.Folder(Optional.of("from n1")),
             new Told.Packed(List.of("locked: Cannot open: Permission denied")),
             new Told.FoundHomes(List.of(ADA)),
             new Told.FoundR(List.of()),

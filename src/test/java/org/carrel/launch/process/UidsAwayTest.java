@@ -57,6 +57,7 @@ class UidsAwayTest {
                 Map.of(),
                 ResourceLimits.NONE,
                 false,
-                false);
+                false,
+                Optional.empty());
     }
 }

@@ -1,0 +1,112 @@
+package org.carrel.domain.home;
+
+import static org.carrel.domain.Require.require;
+
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.user.AccountId;
+
+/// What Carrel records about a copy of a home. The label is stored on the same disk as the files, where the user
+/// cannot change it, and it travels with the files in replications, moves and backups.
+///
+/// @param account  empty if an earlier version of Carrel made the copy and it has not been labeled yet
+/// @param lineage  also empty for a directory that never was the user's home. Apps without files leave such a
+///                 directory on whichever node they run
+/// @param transfer for a replica, the transfer that wrote it
+public record HomeLabel(Optional<AccountId> account, Optional<Lineage> lineage, Optional<Transfer> transfer) {
+    public static final HomeLabel NONE = new HomeLabel(Optional.empty(), Optional.empty(), Optional.empty());
+    public static final int MAX_CHARACTERS = 4000;
+    private static final int MAX_MISSING_CHARACTERS = 500;
+
+    /// @param at       when the transfer started, by the clock of the replica's node
+    /// @param verified when the contents of all files were last compared with the home, by the same clock
+    /// @param missing  which files could not be read; usually empty
+    public record Transfer(NodeName from, Instant at, Instant verified, String missing) {
+        public Transfer {
+            missing = missing.substring(0, Math.min(missing.length(), MAX_MISSING_CHARACTERS))
+                    .replaceAll("\\s+", " ");
+        }
+
+        public Transfer withMissing(String files) {
+            return new Transfer(from, at, verified, files);
+        }
+    }
+
+    public HomeLabel with(AccountId owner) {
+        return new HomeLabel(Optional.of(owner), lineage, transfer);
+    }
+
+    public HomeLabel with(Lineage history) {
+        return new HomeLabel(account, Optional.of(history), transfer);
+    }
+
+    public HomeLabel with(Transfer last) {
+        return new HomeLabel(account, lineage, Optional.of(last));
+    }
+
+    public HomeLabel accountOnly() {
+        return new HomeLabel(account, Optional.empty(), Optional.empty());
+    }
+
+    public HomeLabel withoutTransfer() {
+        return new HomeLabel(account, lineage, Optional.empty());
+    }
+
+    /// Whether the copy is known to belong to somebody other than `owner`.
+    public boolean isOfOtherAccountThan(Optional<AccountId> owner) {
+        return account.isPresent() && !account.equals(owner);
+    }
+
+    /// False if either lineage is unknown.
+    public boolean isNewerThan(HomeLabel other) {
+        return lineage.isPresent()
+                && other.lineage.filter(lineage.get()::isNewerThan).isPresent();
+    }
+
+    /// False if either lineage is unknown.
+    public boolean divergesFrom(HomeLabel other) {
+        return lineage.isPresent()
+                && other.lineage.filter(lineage.get()::divergesFrom).isPresent();
+    }
+
+    /// One line of the form `key value` for each field that is present.
+    public String text() {
+        return account.map(id -> "account " + id.value() + "\n").orElse("")
+                + lineage.map(history -> "lineage " + history.text() + "\n").orElse("")
+                + transfer.map(last -> "from " + last.from() + "\nat " + last.at() + "\nverified " + last.verified()
+                                + "\nmissing " + last.missing() + "\n")
+                        .orElse("");
+    }
+
+    /// Ignores unknown keys, so that later versions can add some.
+    /// @throws IllegalArgumentException if a known key has an invalid value
+    public static HomeLabel parse(String text) {
+        require(text.length() <= MAX_CHARACTERS, "the label of a home directory is too long");
+        Map<String, String> fields = new HashMap<>();
+        for (String line : text.split("\n")) {
+            String[] parts = line.split(" ", 2);
+            if (parts.length == 2) fields.put(parts[0], parts[1]);
+        }
+        return new HomeLabel(
+                Optional.ofNullable(fields.get("account")).map(AccountId::new),
+                Optional.ofNullable(fields.get("lineage")).map(Lineage::parse),
+                Optional.ofNullable(fields.get("from"))
+                        .map(from -> new Transfer(
+                                new NodeName(from),
+                                time(fields.getOrDefault("at", "")),
+                                time(fields.getOrDefault("verified", "")),
+                                fields.getOrDefault("missing", ""))));
+    }
+
+    private static Instant time(String text) {
+        try {
+            return Instant.parse(text);
+        } catch (DateTimeParseException invalid) {
+            throw new IllegalArgumentException("the label of a home directory has an invalid time", invalid);
+        }
+    }
+}

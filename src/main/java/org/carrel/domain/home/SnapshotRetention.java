@@ -1,0 +1,45 @@
+package org.carrel.domain.home;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/// Decides which snapshots of a replica are kept: every snapshot for two hours, one for each hour for a day, and one
+/// for each day for a week.
+///
+/// A snapshot is dated by the moment when a newer copy replaced it. Of each hour and each day, the first snapshot is
+/// kept, because it has the files as they were before that period's changes.
+public final class SnapshotRetention {
+    private static final Duration KEEP_ALL = Duration.ofHours(2);
+    /// Limits the snapshots of `KEEP_ALL` when the replication interval is very short.
+    private static final int MAX_RECENT = 60;
+
+    private static final Duration KEEP_HOURLY = Duration.ofDays(1);
+    private static final Duration KEEP_DAILY = Duration.ofDays(7);
+
+    private SnapshotRetention() {}
+
+    public static List<Instant> expired(Collection<Instant> snapshots, Instant now) {
+        List<Instant> oldestFirst = snapshots.stream().sorted().toList();
+        Set<Instant> kept = new HashSet<>();
+        oldestFirst.reversed().stream()
+                .filter(snapshot -> snapshot.plus(KEEP_ALL).isAfter(now))
+                .limit(MAX_RECENT)
+                .forEach(kept::add);
+        kept.addAll(firstOfEach(ChronoUnit.HOURS, oldestFirst, now.minus(KEEP_HOURLY)));
+        kept.addAll(firstOfEach(ChronoUnit.DAYS, oldestFirst, now.minus(KEEP_DAILY)));
+        return oldestFirst.stream().filter(snapshot -> !kept.contains(snapshot)).toList();
+    }
+
+    private static List<Instant> firstOfEach(ChronoUnit period, List<Instant> oldestFirst, Instant since) {
+        Set<Instant> periods = new HashSet<>();
+        return oldestFirst.stream()
+                .filter(snapshot -> !snapshot.isBefore(since.truncatedTo(period)))
+                .filter(snapshot -> periods.add(snapshot.truncatedTo(period)))
+                .toList();
+    }
+}

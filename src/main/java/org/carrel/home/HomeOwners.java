@@ -1,0 +1,40 @@
+package org.carrel.home;
+
+import java.util.Optional;
+import org.carrel.domain.home.CopyFate.Ownership;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.StoredCopy;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.UserId;
+import org.carrel.port.Accounts;
+
+/// Relates the names in homes' paths to the accounts in their labels.
+record HomeOwners(Accounts accounts) {
+    /// Empty for owners that are not people.
+    Optional<AccountId> current(Owner user) {
+        return user instanceof UserId name ? Optional.of(accounts.idOf(name)) : Optional.empty();
+    }
+
+    Ownership of(Owner user, Optional<AccountId> labeled) {
+        if (!(user instanceof UserId name)) return Ownership.CURRENT;
+        if (labeled.isEmpty()) return Ownership.TO_BE_UPDATED;
+        AccountId account = labeled.get();
+        boolean isCurrent = account.equals(accounts.idOf(name));
+        if (accounts.owns(name, account)) return isCurrent ? Ownership.CURRENT : Ownership.TO_BE_UPDATED;
+        if (accounts.isRemoved(account) || accounts.nameOf(account).isPresent()) return Ownership.GONE;
+        return isCurrent ? Ownership.CURRENT : Ownership.UNKNOWN;
+    }
+
+    /// Whether the user with this name may have these files.
+    boolean owns(Owner user, HomeLabel label) {
+        Ownership ownership = of(user, label.account());
+        return ownership == Ownership.CURRENT || ownership == Ownership.TO_BE_UPDATED;
+    }
+
+    /// The user to whom a held copy must be returned, if there is one.
+    Optional<UserId> heirOf(StoredCopy held) {
+        if (held.user() instanceof UserId name && owns(name, held.label())) return Optional.of(name);
+        return held.label().account().flatMap(accounts::nameOf);
+    }
+}

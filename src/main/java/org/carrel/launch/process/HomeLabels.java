@@ -1,0 +1,88 @@
+package org.carrel.launch.process;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.user.Owner;
+import org.carrel.file.AtomicFile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The labels of the directories in the homes directory. The label of `<homes>/<name>` is the file
+/// `<homes>/.labels/<name>`, which users cannot reach.
+///
+/// A label is written before its directory is put in place, and deleted after the directory is gone. So a crash can
+/// leave a label without a directory, but never a directory that the wrong account could claim.
+final class HomeLabels {
+    private static final Logger log = LoggerFactory.getLogger(HomeLabels.class);
+    /// A file lock belongs to the whole process, so its threads need a lock of their own. One for each user.
+    private static final Map<Path, ReentrantLock> THREAD_LOCKS = new ConcurrentHashMap<>();
+
+    private final Path labels;
+
+    HomeLabels(Path homes) {
+        this.labels = homes.resolve(".labels");
+    }
+
+    interface Change<T> {
+        T run() throws IOException;
+    }
+
+    /// Runs a change of a user's directories and labels while no other thread or node changes them.
+    <T> T locked(Owner user, Change<T> change) throws IOException {
+        Path file = directory().resolve(".lock." + user);
+        ReentrantLock threadLock = THREAD_LOCKS.computeIfAbsent(file, _ -> new ReentrantLock());
+        if (threadLock.isHeldByCurrentThread()) return change.run();
+        threadLock.lock();
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                FileLock _ = channel.lock()) {
+            return change.run();
+        } finally {
+            threadLock.unlock();
+        }
+    }
+
+    /// @param name of the labeled directory
+    HomeLabel read(String name) throws IOException {
+        try {
+            return HomeLabel.parse(new String(Files.readAllBytes(labels.resolve(name)), StandardCharsets.UTF_8));
+        } catch (NoSuchFileException unlabeled) {
+            return HomeLabel.NONE;
+        } catch (IllegalArgumentException damaged) {
+            log.error("ignored a damaged label file={} cause={}", labels.resolve(name), damaged.getMessage());
+            return HomeLabel.NONE;
+        }
+    }
+
+    void write(String name, HomeLabel label) throws IOException {
+        if (label.equals(HomeLabel.NONE)) Files.deleteIfExists(labels.resolve(name));
+        else AtomicFile.replace(directory().resolve(name), label.text().getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// The names of all files in the labels' directory. Not all of them are labels.
+    List<String> names() throws IOException {
+        try (Stream<Path> all = Files.list(labels)) {
+            return all.map(file -> file.getFileName().toString())
+                    .filter(name -> !name.startsWith(".") || !name.endsWith(AtomicFile.UNFINISHED))
+                    .toList();
+        } catch (NoSuchFileException none) {
+            return List.of();
+        }
+    }
+
+    private Path directory() throws IOException {
+        if (!Files.isDirectory(labels)) Directories.make(labels, false);
+        return labels;
+    }
+}

@@ -1,0 +1,300 @@
+package org.carrel.launch.process;
+
+import static org.carrel.domain.Require.require;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.StoredCopy;
+import org.carrel.domain.home.StoredCopy.Content;
+import org.carrel.domain.home.StoredCopy.Kind;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Owner;
+import org.carrel.launch.process.SessionDirectory.FileOwner;
+import org.carrel.port.StoredCopies;
+
+/// The directory that contains the homes. This class lists, labels and renames the directories in it, and never reads
+/// the users' files.
+///
+/// | name | content |
+/// |---|---|
+/// | `<user>` | the home, unless the user's system account has its home elsewhere in this directory |
+/// | `.replica.<user>` | see `ReplicaDirectory` |
+/// | `.aside.<user>.<time>` | a former home or replica that only root can enter; a held copy if it has a label |
+/// | `.arriving.<user>` | a home that is being unpacked |
+/// | `.labels` | see `HomeLabels` |
+final class HomesDirectory implements StoredCopies {
+    static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS").withZone(ZoneOffset.UTC);
+
+    private static final String REPLICA = ".replica.";
+    private static final String ASIDE = ".aside.";
+    private static final int MAX_FOLDERS_WITH_ONE_NAME = 100;
+
+    private final Path homes;
+    private final boolean apart;
+    private final FileOwner self;
+    private final LocalHomeFiles.Owners owners;
+    private final HomeLabels labels;
+
+    /// @param apart every user has a separate uid
+    /// @param self  the uid of this process
+    HomesDirectory(Path homes, boolean apart, FileOwner self, LocalHomeFiles.Owners owners) {
+        this.homes = homes;
+        this.apart = apart;
+        this.self = self;
+        this.owners = owners;
+        this.labels = new HomeLabels(homes);
+    }
+
+    HomeLabels labels() {
+        return labels;
+    }
+
+    Path resolve(String name) {
+        return homes.resolve(name);
+    }
+
+    static String replicaName(Owner user) {
+        return REPLICA + user;
+    }
+
+    ReplicaDirectory replica(Owner user) {
+        return new ReplicaDirectory(homes.resolve(replicaName(user)), user, apart, owners);
+    }
+
+    // ---- listing
+
+    @Override
+    public List<StoredCopy> all() throws IOException {
+        Set<String> names = new TreeSet<>(labels.names());
+        try (Stream<Path> entries = Files.list(homes)) {
+            entries.filter(Files::isDirectory)
+                    .map(entry -> entry.getFileName().toString())
+                    .filter(name -> !name.startsWith(ASIDE))
+                    .forEach(names::add);
+        }
+        List<StoredCopy> all = new ArrayList<>();
+        for (String name : names) {
+            Optional<StoredCopy> named = parse(name);
+            if (named.isPresent()) all.add(read(named.get()));
+        }
+        return all;
+    }
+
+    @Override
+    public StoredCopy find(Owner user, Kind kind) throws IOException {
+        return read(new StoredCopy(user, kind, Content.MISSING, HomeLabel.NONE));
+    }
+
+    /// @return empty for other names, such as those of an administrator's directories
+    private static Optional<StoredCopy> parse(String name) {
+        Kind kind = name.startsWith(ASIDE) ? Kind.HELD : name.startsWith(REPLICA) ? Kind.REPLICA : Kind.HOME;
+        int lastDot = name.lastIndexOf('.');
+        try {
+            String user = switch (kind) {
+                case HOME -> name;
+                case REPLICA -> name.substring(REPLICA.length());
+                case HELD -> name.substring(ASIDE.length(), Math.max(lastDot, ASIDE.length()));
+            };
+            String time = kind == Kind.HELD ? name.substring(lastDot + 1) : "";
+            return user.startsWith(".")
+                    ? Optional.empty()
+                    : Optional.of(new StoredCopy(Owner.parse(user), kind, time, Content.MISSING, HomeLabel.NONE));
+        } catch (IllegalArgumentException otherName) {
+            return Optional.empty();
+        }
+    }
+
+    private static String name(StoredCopy copy) {
+        return switch (copy.kind()) {
+            case HOME -> copy.user().value();
+            case REPLICA -> replicaName(copy.user());
+            case HELD -> ASIDE + copy.user() + "." + copy.time();
+        };
+    }
+
+    private Path files(StoredCopy copy) throws IOException {
+        return copy.kind() == Kind.REPLICA ? replica(copy.user()).current() : homes.resolve(name(copy));
+    }
+
+    private StoredCopy read(StoredCopy copy) throws IOException {
+        return new StoredCopy(copy.user(), copy.kind(), copy.time(), content(files(copy)), labels.read(name(copy)));
+    }
+
+    static Content content(Path directory) throws IOException {
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+            return entries.iterator().hasNext() ? Content.FILES : Content.EMPTY;
+        } catch (NoSuchFileException | NotDirectoryException missing) {
+            return Content.MISSING;
+        } catch (AccessDeniedException closedByItsUser) {
+            return Content.FILES;
+        }
+    }
+
+    // ---- changes
+
+    private boolean ifUnchanged(StoredCopy copy, HomeLabels.Change<Boolean> change) throws IOException {
+        return labels.locked(copy.user(), () -> labels.read(name(copy)).equals(copy.label()) && change.run());
+    }
+
+    @Override
+    public boolean relabel(StoredCopy copy, HomeLabel label) throws IOException {
+        return ifUnchanged(copy, () -> {
+            labels.write(name(copy), label);
+            return true;
+        });
+    }
+
+    @Override
+    public boolean hold(StoredCopy copy, boolean isAccountGone) throws IOException {
+        return ifUnchanged(copy, () -> {
+            Path files = files(copy);
+            HomeLabel label = copy.label();
+            if (isAccountGone && copy.kind() == Kind.HOME && isOfSystemAccount(files)) return false;
+            moveAside(copy.user(), files, content(files) == Content.FILES ? label : HomeLabel.NONE);
+            boolean keepsSnapshots = copy.kind() == Kind.REPLICA && !isAccountGone;
+            if (!keepsSnapshots) moveAside(copy.user(), homes.resolve(name(copy)), HomeLabel.NONE);
+            // The label of the remaining snapshots still says whose they are.
+            labels.write(name(copy), keepsSnapshots ? label.accountOnly() : HomeLabel.NONE);
+            return true;
+        });
+    }
+
+    /// Such files are also used outside Carrel, and `sessions.accounts` decides who works with them.
+    boolean isOfSystemAccount(Path files) throws IOException {
+        return apart && Files.exists(files) && !Uids.isOurs((int) Files.getAttribute(files, "unix:uid"));
+    }
+
+    /// Makes a finished transfer the replica.
+    void commit(StoredCopy previous, HomeLabel label, Instant now) throws IOException {
+        boolean isDone = ifUnchanged(previous, () -> {
+            replica(previous.user()).commit(now);
+            labels.write(name(previous), label);
+            return true;
+        });
+        if (!isDone) throw new IOException("the replica of " + previous.user() + " was set aside during the transfer");
+    }
+
+    /// Sets the home aside for good.
+    void setAside(Owner user) throws IOException {
+        labels.locked(user, () -> {
+            moveAside(user, homes.resolve(user.value()), HomeLabel.NONE);
+            labels.write(user.value(), HomeLabel.NONE);
+            return true;
+        });
+    }
+
+    /// Makes `files` the user's home, and sets the previous home aside.
+    void install(Owner user, Path files, HomeLabel label) throws IOException {
+        labels.locked(user, () -> {
+            setAside(user);
+            labels.write(user.value(), label.withoutTransfer());
+            return Files.move(files, homes.resolve(user.value()), StandardCopyOption.ATOMIC_MOVE);
+        });
+    }
+
+    private void moveAside(Owner user, Path directory, HomeLabel label) throws IOException {
+        if (Files.notExists(directory, LinkOption.NOFOLLOW_LINKS)) return;
+        Instant time = Instant.now();
+        while (Files.exists(homes.resolve(ASIDE + user + "." + TIME.format(time)), LinkOption.NOFOLLOW_LINKS))
+            time = time.plusMillis(1);
+        String name = ASIDE + user + "." + TIME.format(time);
+        labels.write(name, label);
+        Files.move(directory, homes.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        seal(homes.resolve(name));
+    }
+
+    /// The next user with this name gets the same uid, so the directory must not belong to that uid any more.
+    private void seal(Path directory) throws IOException {
+        if (!apart || !Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) return;
+        self.take(directory);
+        SessionDirectory.mode(directory, SessionDirectory.MODE_SESSION_ONLY);
+    }
+
+    /// Seals the directories that an earlier version set aside, or that were open when Carrel was killed.
+    void sealAll() throws IOException {
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(homes, ASIDE + "*")) {
+            for (Path directory : all) seal(directory);
+        }
+    }
+
+    // ---- held copies
+
+    /// A held copy that its new owner can read until this is closed.
+    interface Unsealed extends AutoCloseable {
+        Path directory();
+
+        @Override
+        void close() throws IOException;
+    }
+
+    Unsealed unseal(StoredCopy held, Owner user) throws IOException, InterruptedException {
+        Path directory = homes.resolve(name(held));
+        if (held.kind() != Kind.HELD || !labels.read(name(held)).equals(held.label()))
+            throw new IOException(directory + " is no longer waiting to be returned");
+        FileOwner before = owners.of(held.user());
+        FileOwner after = owners.of(user);
+        if (!before.equals(after)) HomeHandover.changeOwner(directory, before, after);
+        after.take(directory);
+        return new Unsealed() {
+            @Override
+            public Path directory() {
+                return directory;
+            }
+
+            @Override
+            public void close() throws IOException {
+                seal(directory);
+            }
+        };
+    }
+
+    @Override
+    public Optional<String> bringBack(StoredCopy held, Owner user, AccountId account, String folder)
+            throws IOException, InterruptedException {
+        try (Unsealed unsealed = unseal(held, user)) {
+            Optional<String> result = labels.locked(user, () -> {
+                StoredCopy home = find(user, Kind.HOME);
+                if (home.label().isOfOtherAccountThan(Optional.of(account)))
+                    throw new IOException("the home directory of " + user + " belongs to another account");
+                if (home.exists())
+                    return Optional.of(moveInto(homes.resolve(user.value()), unsealed.directory(), folder));
+                install(user, unsealed.directory(), held.label().with(account));
+                return Optional.empty();
+            });
+            labels.write(name(held), HomeLabel.NONE);
+            return result;
+        }
+    }
+
+    /// Moves `files` into a home as a new folder. A number is added to the name if the name is taken.
+    /// @return the name of the folder
+    static String moveInto(Path home, Path files, String folder) throws IOException {
+        require(!folder.contains("/") && !folder.startsWith("."), "invalid folder name: " + folder);
+        for (int number = 1; number <= MAX_FOLDERS_WITH_ONE_NAME; number++) {
+            String name = number == 1 ? folder : folder + " (" + number + ")";
+            if (Files.exists(home.resolve(name), LinkOption.NOFOLLOW_LINKS)) continue;
+            Files.move(files, home.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+            return name;
+        }
+        throw new FileAlreadyExistsException(home.resolve(folder).toString());
+    }
+}

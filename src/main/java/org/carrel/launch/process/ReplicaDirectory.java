@@ -1,0 +1,141 @@
+package org.carrel.launch.process;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+import org.carrel.domain.home.SnapshotRetention;
+import org.carrel.domain.home.StoredCopy.Content;
+import org.carrel.domain.user.Owner;
+import org.carrel.file.AtomicFile;
+
+/// One user's replica and its snapshots. The directory belongs to root, so that the user's programs cannot replace
+/// its entries with links. Whatever is inside the entries is touched only with the user's rights.
+///
+/// | name | content |
+/// |---|---|
+/// | `files` | the replica |
+/// | `snapshots/<time>` | the replica as it was until that time; unchanged files are hard links |
+/// | `incoming` | a transfer in progress |
+/// | `complete` | a finished transfer that is about to become `files` |
+/// | `returned` | files that are on their way into the user's home on this node |
+/// | `older/<date>` | replaced files that an earlier version of Carrel kept |
+///
+/// @param apart every user has a separate uid
+record ReplicaDirectory(Path root, Owner user, boolean apart, LocalHomeFiles.Owners owners) {
+    static final String INCOMING = "incoming";
+    static final String RETURNED = "returned";
+
+    /// Changes the mode of directories only, because a file may be linked from other snapshots.
+    private static final String EMPTY = """
+            find "$1" -xdev -type d ! -perm -u+rwx -exec chmod u+rwx {} \\;
+            exec find "$1" -xdev -mindepth 1 -delete
+            """;
+
+    /// The path of the replica, which may be missing. If a crash interrupted `commit`, this is the new replica.
+    Path current() {
+        Path files = root.resolve("files");
+        Path complete = root.resolve("complete");
+        return Files.notExists(files) && Files.exists(complete) ? complete : files;
+    }
+
+    /// Creates an empty directory for a transfer.
+    /// @param name `INCOMING` or `RETURNED`
+    Path prepare(String name) throws IOException, InterruptedException {
+        Path directory = root.resolve(name);
+        delete(directory);
+        if (Files.notExists(root)) Directories.make(root, apart);
+        Files.createDirectory(directory);
+        owners.of(user).take(directory);
+        SessionDirectory.mode(directory, SessionDirectory.MODE_SESSION_ONLY);
+        return directory;
+    }
+
+    /// Makes the finished transfer the replica, and the previous replica a snapshot.
+    void commit(Instant now) throws IOException {
+        Path complete = root.resolve("complete");
+        if (Files.exists(complete)) rotate(now);
+        Files.move(root.resolve(INCOMING), complete, StandardCopyOption.ATOMIC_MOVE);
+        rotate(now);
+    }
+
+    private void rotate(Instant now) throws IOException {
+        retire(now);
+        Files.move(root.resolve("complete"), root.resolve("files"), StandardCopyOption.ATOMIC_MOVE);
+        AtomicFile.sync(root);
+    }
+
+    /// Turns the replica into a snapshot.
+    void retire(Instant now) throws IOException {
+        Path files = root.resolve("files");
+        if (Files.notExists(files)) return;
+        Directories.make(root.resolve("snapshots"), apart);
+        Instant time = now;
+        while (Files.exists(snapshot(time))) time = time.plusMillis(1);
+        Files.move(files, snapshot(time), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /// Deletes expired snapshots and the remains of interrupted transfers, and this directory if nothing is left.
+    void prune(Instant now) throws IOException, InterruptedException {
+        for (Instant expired : SnapshotRetention.expired(snapshots(), now)) delete(snapshot(expired));
+        delete(root.resolve(INCOMING));
+        delete(root.resolve(RETURNED));
+        Path older = root.resolve("older");
+        if (Files.exists(older)) run("exec find \"$1\" -mindepth 1 -maxdepth 1 -mtime +7 -exec rm -rf {} +", older);
+        for (Path directory : List.of(older, root.resolve("snapshots"), root))
+            if (HomesDirectory.content(directory) == Content.EMPTY) Files.delete(directory);
+    }
+
+    /// An earlier version left the data of an interrupted transfer inside the replica (rsync(1), `--delay-updates`).
+    void deletePartialFiles() throws IOException, InterruptedException {
+        if (Files.exists(current())) run("exec find \"$1\" -type d -name .~tmp~ -prune -exec rm -rf {} +", current());
+    }
+
+    private Path snapshot(Instant time) {
+        return root.resolve("snapshots").resolve(HomesDirectory.TIME.format(time));
+    }
+
+    private List<Instant> snapshots() throws IOException {
+        List<Instant> times = new ArrayList<>();
+        try (Stream<Path> all = Files.list(root.resolve("snapshots"))) {
+            for (Path snapshot : all.toList())
+                try {
+                    times.add(HomesDirectory.TIME.parse(snapshot.getFileName().toString(), Instant::from));
+                } catch (DateTimeParseException renamed) {
+                    // An administrator renamed the snapshot to keep it.
+                }
+        } catch (NoSuchFileException none) {
+            return List.of();
+        }
+        return times;
+    }
+
+    void delete(Path directory) throws IOException, InterruptedException {
+        if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) return;
+        run(EMPTY, directory);
+        Files.delete(directory);
+    }
+
+    /// Runs a shell script with the user's rights.
+    void run(String script, Path... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", script, "carrel-replica"));
+        for (Path argument : arguments) command.add(argument.toString());
+        try (UserProgram program = start(command, Map.of())) {
+            program.end("could not update the replica of the home directory of " + user);
+        }
+    }
+
+    UserProgram start(List<String> command, Map<String, String> environment) throws IOException {
+        return UserProgram.start(
+                apart ? OptionalInt.of(owners.of(user).uid()) : OptionalInt.empty(), command, environment);
+    }
+}
