@@ -126,8 +126,8 @@ class HomeRestoreTest {
     private List<String> filesSetAside() throws IOException {
         List<String> texts = new ArrayList<>();
         try (Stream<Path> all = Files.list(home.getParent())) {
-            for (Path directory : all.filter(path -> !path.equals(home)).toList())
-                texts.add(Files.readString(directory.resolve("file")));
+            for (Path directory : all.filter(path -> !path.equals(home) && !path.endsWith(".labels"))
+                    .toList()) texts.add(Files.readString(directory.resolve("file")));
         }
         return texts;
     }
