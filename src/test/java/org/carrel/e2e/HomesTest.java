@@ -144,6 +144,38 @@ class HomesTest {
         assertThat(home.resolve("here")).hasContent("x\nx");
     }
 
+    @Test
+    @Needs(Needs.Thing.RSYNC)
+    void a_home_that_is_missing_after_a_restart_is_recovered_before_the_next_session() throws Exception {
+        RunningCarrel first = start(1);
+        RunningCarrel second = start(2);
+        RunningCarrel.await("n1 sees n2", () -> first.nodeStates().equals(Map.of("n1", "up", "n2", "up")));
+        RunningCarrel.await("n2 sees n1", () -> second.nodeStates().equals(Map.of("n1", "up", "n2", "up")));
+        JsonNode one = first.start("ada", "desk", "one");
+        RunningCarrel repaired = one.get("node").asText().equals("n1") ? first : second;
+        RunningCarrel holder = repaired == first ? second : first;
+        said(repaired, one, "1 beginnings here");
+        repaired.send("ada", "DELETE", "/api/v1/sessions/" + one.get("id").asText(), "");
+        repaired.awaitState("ada", one.get("id").asText(), "ended");
+        await("the file is replicated", () -> Files.exists(holder.state().resolve("n/homes/.replica.ada/files/here")));
+
+        repaired.kill9();
+        Files.move(repaired.state().resolve("n/homes"), repaired.state().resolve("the broken disk"));
+        repaired.startAgain();
+        // The first requests may be refused while the home is being recovered, but none may start an empty home.
+        String session = "{\"app\":\"desk\",\"name\":\"two\"}";
+        await(
+                "a session starts",
+                () -> repaired.send("ada", "POST", "/api/v1/sessions", session).statusCode() == 201);
+        Path here = holder.state().resolve("n/homes/ada/here");
+        await(
+                "the session sees the old file",
+                () -> Files.exists(here) && Files.readString(here).equals("x\nx\n"));
+        await(
+                "the other node tells administrators",
+                () -> holder.get("admin", "/api/v1/troubles").toString().contains("recovered from the replica"));
+    }
+
     private static List<Path> folders(Path home) throws IOException {
         try (Stream<Path> all = Files.list(home)) {
             return all.filter(path -> path.getFileName().toString().startsWith("from n"))

@@ -133,13 +133,16 @@ class RolesTest {
                         NodeCalls.PUBLISHED_PIECE,
                         NodeCalls.PUBLISHED_HOLD,
                         NodeCalls.HOME_BOOK,
+                        NodeCalls.HOME_LOCATIONS,
                         NodeCalls.HOME_OPEN,
                         NodeCalls.HOME_PIECE,
                         NodeCalls.HOME_ARRIVED,
                         NodeCalls.REPLICAS,
                         NodeCalls.REPLICA_RECEIVE,
                         NodeCalls.REPLICA_WRITE,
-                        NodeCalls.REPLICA_READ);
+                        NodeCalls.REPLICA_READ,
+                        // only for its own homes
+                        NodeCalls.REPLICA_RECOVER);
     }
 
     @Test
