@@ -104,6 +104,16 @@ class UserCommandTest {
     }
 
     @Test
+    void only_a_removed_user_s_belongings_can_be_handed_over_and_only_once() {
+        assertThat(run("add", "ben")).isZero();
+        assertThat(run("hand-over", "ben", "ada")).isNotZero();
+        assertThat(run("remove", "ben", "--yes")).isZero();
+        assertThat(run("hand-over", "ben", "nobody-here")).isNotZero();
+        assertThat(run("hand-over", "ben", "ada")).isZero();
+        assertThat(run("hand-over", "ben", "ada")).isNotZero();
+    }
+
+    @Test
     void a_class_list_is_shown_first_and_taken_over_then() throws Exception {
         Path list = home.resolve("class.csv");
         Files.write(list, "Name;E-Mail\n=Müller;ben@uni.example\n;x\n".getBytes("windows-1252"));

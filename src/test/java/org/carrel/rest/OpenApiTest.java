@@ -117,6 +117,7 @@ class OpenApiTest {
                 Instant.now().plusSeconds(3600),
                 "root");
         house.grants.add(grant);
+        house.registered.with("leaver").users.desk().remove(new UserId("leaver"));
         List<Route> routes = house.api.routes().stream()
                 .sorted((a, b) ->
                         Boolean.compare(a.method().equals("DELETE"), b.method().equals("DELETE")))
@@ -213,6 +214,7 @@ class OpenApiTest {
             case "addUser" -> "{\"user\":\"cyd\"}";
             case "setPassword" -> NEW_PASSWORD;
             case "inviteMany" -> "{\"group\":\"stats\",\"places\":30}";
+            case "handOverUser" -> "{\"to\":\"ada\"}";
             case "importUsers" -> "name;group\nBen;stats\n";
             default -> "{}";
         };
@@ -226,7 +228,7 @@ class OpenApiTest {
                 .replace("{name}", node)
                 .replace("{node}", "n7")
                 .replace("{slot}", "1")
-                .replace("{user}", "ada")
+                .replace("{user}", route.id().equals("handOverUser") ? "leaver" : "ada")
                 .replace("{group}", "stats")
                 .replace("{app}", route.path().text().startsWith(ApiWords.SERVICES) ? "site" : "faithful");
         if (path.startsWith(ApiWords.PUBLISHED))
