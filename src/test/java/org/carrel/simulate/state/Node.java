@@ -99,7 +99,7 @@ final class Node {
                 ProxyClaims.NONE,
                 clock,
                 Audit.NONE);
-        invitations = new UserInvitations(auth.signer(), users, auth.groupInvitations(), clock);
+        invitations = new UserInvitations(auth.signer(), users, auth.groupInvitations(), _ -> false, clock);
         apps = new PublishedAppAccess(store, register);
         courses = new CourseStore(store.map(CourseStore.TYPE));
     }
