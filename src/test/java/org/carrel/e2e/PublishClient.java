@@ -22,14 +22,14 @@ import org.carrel.api.Json;
 
 /// Publishes as the clients of Posit Connect do, at one gateway. What is refused fails the test, except by `send`.
 /// @param key a token of the scope `publish`
-record PublishClient(String portal, String key) {
+public record PublishClient(String portal, String key) {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final Duration PATIENCE = Duration.ofMinutes(10);
 
     /// @param error empty when it succeeded
-    record Ended(String error, List<String> lines) {
-        boolean succeeded() {
+    public record Ended(String error, List<String> lines) {
+        public boolean succeeded() {
             return error.isEmpty();
         }
     }
@@ -55,7 +55,7 @@ record PublishClient(String portal, String key) {
     }
 
     /// @param mode `shiny`, `static`, …; without packages
-    static String manifest(String mode) {
+    public static String manifest(String mode) {
         return Json.text(Map.of("version", 1, "metadata", Map.of("appmode", mode)));
     }
 
@@ -76,7 +76,7 @@ record PublishClient(String portal, String key) {
     }
 
     /// @return its GUID
-    String create(String name) throws Exception {
+    public String create(String name) throws Exception {
         return call("POST", "/v1/content", Map.of("name", name)).get("guid").asText();
     }
 
@@ -135,7 +135,7 @@ record PublishClient(String portal, String key) {
     }
 
     /// Uploads, deploys and follows.
-    Ended publish(String guid, Map<String, String> files) throws Exception {
+    public Ended publish(String guid, Map<String, String> files) throws Exception {
         return follow(deploy(guid, upload(guid, files), true));
     }
 

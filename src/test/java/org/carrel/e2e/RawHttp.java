@@ -10,8 +10,8 @@ import java.nio.charset.StandardCharsets;
 /// @param statusLine as received
 /// @param head       status line and header lines
 /// @param body       as received; chunked framing, if any, still in it
-record RawHttp(String statusLine, String head, String body) {
-    static RawHttp send(int port, String host, String method, String path, String body, String... headers)
+public record RawHttp(String statusLine, String head, String body) {
+    public static RawHttp send(int port, String host, String method, String path, String body, String... headers)
             throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             // a poll of RStudio lasts 50 s

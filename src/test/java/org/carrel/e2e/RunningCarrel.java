@@ -39,8 +39,8 @@ import org.carrel.support.Trusting;
 
 /// The whole program as a process of its own, started as a user starts it: `carrel demo` or `carrel up` on a directory
 /// of its own. Closing it stops it and its sessions.
-final class RunningCarrel implements AutoCloseable {
-    static final String PASSWORD = "three-quiet-desks";
+public final class RunningCarrel implements AutoCloseable {
+    public static final String PASSWORD = "three-quiet-desks";
     /// The same as a stored one, which takes nobody any time to check.
     private static final String HASH =
             "$argon2id$v=19$m=8,t=1,p=1" + "$YS1zYWx0LWZvci10ZXN0cw$CG+BBDbbgWu2/UPAtmXkjXHzxWI9N77lbMMadFoJOK8";
@@ -55,7 +55,7 @@ final class RunningCarrel implements AutoCloseable {
 
     private static final int LAST_LINES = 60;
 
-    final int port;
+    public final int port;
     private final Path state;
     private final List<String> words;
     private final boolean demo;
@@ -63,7 +63,7 @@ final class RunningCarrel implements AutoCloseable {
     private String scheme = "http";
     private final Map<String, String> tokens = new ConcurrentHashMap<>();
     /// of the program, beside this process's own
-    final Map<String, String> environment = new HashMap<>();
+    public final Map<String, String> environment = new HashMap<>();
     /// what it is started with, before its own words; empty: as the script does it
     List<String> program = List.of();
     /// words before it and before its upgrade, which lead into its network
@@ -165,7 +165,7 @@ final class RunningCarrel implements AutoCloseable {
         return directory;
     }
 
-    Path state() {
+    public Path state() {
         return state;
     }
 
@@ -174,7 +174,7 @@ final class RunningCarrel implements AutoCloseable {
         return demo ? state.resolve("demo/n1/apps") : state.resolve("apps");
     }
 
-    String portal() {
+    public String portal() {
         return scheme + "://localhost:" + port;
     }
 
@@ -201,7 +201,7 @@ final class RunningCarrel implements AutoCloseable {
     }
 
     /// As a power cut would for the program alone: no hook runs.
-    void kill9() throws InterruptedException {
+    public void kill9() throws InterruptedException {
         process.destroyForcibly();
         process.onExit().join();
     }
@@ -223,7 +223,7 @@ final class RunningCarrel implements AutoCloseable {
     }
 
     /// @param said by the command, both outputs
-    record Said(int status, String said) {}
+    public record Said(int status, String said) {}
 
     Said tryUpgrade() throws Exception {
         Process command = startUpgrade();
@@ -250,7 +250,7 @@ final class RunningCarrel implements AutoCloseable {
 
     /// A command on this machine with the settings of this program, and without a token.
     /// @return the exit code, and both outputs
-    Said command(String... words) throws Exception {
+    public Said command(String... words) throws Exception {
         List<String> command = new ArrayList<>(ProgramJar.command());
         command.addAll(List.of(words));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
@@ -279,7 +279,7 @@ final class RunningCarrel implements AutoCloseable {
         }
     }
 
-    void startAgain() throws Exception {
+    public void startAgain() throws Exception {
         process = spawn().toHandle();
         awaitReady();
     }
@@ -416,7 +416,7 @@ final class RunningCarrel implements AutoCloseable {
         return said.toString();
     }
 
-    synchronized String token(String user) throws Exception {
+    public synchronized String token(String user) throws Exception {
         String known = tokens.get(user);
         if (known != null) return known;
         String token = tokenAt(port, user);

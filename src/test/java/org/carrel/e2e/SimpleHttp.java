@@ -14,12 +14,12 @@ import java.util.Map;
 import org.carrel.support.Trusting;
 
 /// Sends requests with exactly the given headers, for tests that bring their own credentials. Follows no redirects.
-final class SimpleHttp implements AutoCloseable {
+public final class SimpleHttp implements AutoCloseable {
     private final String address;
     private final HttpClient client;
 
     /// @param address such as `http://localhost:8080`
-    SimpleHttp(String address) throws Exception {
+    public SimpleHttp(String address) throws Exception {
         this.address = address;
         client = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
@@ -27,11 +27,11 @@ final class SimpleHttp implements AutoCloseable {
                 .build();
     }
 
-    static Map<String, String> bearer(String token) {
+    public static Map<String, String> bearer(String token) {
         return Map.of("Authorization", "Bearer " + token);
     }
 
-    static Map<String, String> basic(String user, String password) {
+    public static Map<String, String> basic(String user, String password) {
         byte[] pair = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
         return Map.of("Authorization", "Basic " + Base64.getEncoder().encodeToString(pair));
     }
@@ -43,7 +43,8 @@ final class SimpleHttp implements AutoCloseable {
     }
 
     /// @param body empty for none; JSON unless the headers name another type
-    HttpResponse<String> send(String method, String path, Map<String, String> headers, String body) throws Exception {
+    public HttpResponse<String> send(String method, String path, Map<String, String> headers, String body)
+            throws Exception {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(address + path))
                 .timeout(Duration.ofSeconds(60))
                 .method(method, BodyPublishers.ofString(body));

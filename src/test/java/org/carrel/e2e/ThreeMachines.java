@@ -21,12 +21,12 @@ import org.carrel.trust.ClusterName;
 
 /// The cluster `n1`, `n2`, `n3`, each with a network of its own, and three apps: `stub`, `desk`, which keeps files,
 /// and `diary` in Shiny. Whatever happens between them, a test reaches each one's portal.
-final class ThreeMachines implements AutoCloseable {
-    static final List<Integer> NUMBERS = List.of(1, 2, 3);
+public final class ThreeMachines implements AutoCloseable {
+    public static final List<Integer> NUMBERS = List.of(1, 2, 3);
     static final Path DIARY = Path.of("src/test/resources/link/diary");
     private static final Duration PATIENCE = Duration.ofMinutes(8);
 
-    final Lan lan = new Lan(3, 0);
+    public final Lan lan = new Lan(3, 0);
     /// beside ada, ben and admin
     final List<String> users;
 
@@ -34,7 +34,7 @@ final class ThreeMachines implements AutoCloseable {
     private final List<PortInto> ports = new ArrayList<>();
 
     /// Not started yet.
-    ThreeMachines(int userCount) throws Exception {
+    public ThreeMachines(int userCount) throws Exception {
         users = IntStream.range(0, userCount).mapToObj(i -> "u" + i).toList();
         for (int number : NUMBERS) prepare(number);
         Path key = node(1).state().resolve("key");
@@ -68,7 +68,7 @@ final class ThreeMachines implements AutoCloseable {
         ports.add(new PortInto(lan.namespace(number), node.port));
     }
 
-    void start() throws Exception {
+    public void start() throws Exception {
         for (RunningCarrel node : nodes) node.startAgain();
         awaitUp();
     }
@@ -79,7 +79,7 @@ final class ThreeMachines implements AutoCloseable {
         node(number).startAgain();
     }
 
-    RunningCarrel node(int number) {
+    public RunningCarrel node(int number) {
         return nodes.get(number - 1);
     }
 
@@ -113,7 +113,7 @@ final class ThreeMachines implements AutoCloseable {
     }
 
     /// The link goes first, so that nobody hears a connection close.
-    void cutPower(int number) throws Exception {
+    public void cutPower(int number) throws Exception {
         lan.unplug(number);
         Await.until("nothing runs on n" + number, () -> {
             List<ProcessHandle> all = lan.processes(number);

@@ -8,8 +8,12 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/// A disk of a few megabytes and two thousand files, in memory. Whoever opens one `@Needs(NAMESPACES)`: the same right.
-public record SmallDisk(Path at, int megabytes) implements AutoCloseable {
+/// A small disk in memory. A test that opens one needs the same rights as `@Needs(NAMESPACES)`.
+public record SmallDisk(Path at, int megabytes, int maxFiles) implements AutoCloseable {
+    public SmallDisk(Path at, int megabytes) {
+        this(at, megabytes, 2_000);
+    }
+
     public SmallDisk(Path at) {
         this(at, 4);
     }
@@ -22,7 +26,7 @@ public record SmallDisk(Path at, int megabytes) implements AutoCloseable {
                     "-t",
                     "tmpfs",
                     "-o",
-                    "mode=0711,nr_inodes=2000,size=" + megabytes + "m",
+                    "mode=0711,nr_inodes=" + maxFiles + ",size=" + megabytes + "m",
                     "carrel-test",
                     at.toString());
             if (status != 0) throw new IOException("not mounted: " + at);

@@ -1,0 +1,77 @@
+package org.carrel.e2e.faults;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+
+/// What can happen to one node, the victim, during a round.
+enum Fault {
+    PARTITION,
+    /// Carrel is killed, and the sessions keep running.
+    KILL,
+    POWER_CUT,
+    SKEWED_CLOCK,
+    FULL_DISK,
+    REPLACED_DISK,
+    /// The disk is replaced, and the node is restored from a backup of an earlier round.
+    OLDER_BACKUP;
+
+    private static final List<Duration> CLOCK_OFFSETS =
+            List.of(Duration.ofMinutes(-10), Duration.ofMinutes(10), Duration.ofHours(-2), Duration.ofHours(2));
+
+    /// @return one gateway for each part of the cluster that users can work with during the fault
+    List<Gateway> strike(Cluster cluster, Gateway victim, Model model, Random random) throws Exception {
+        Gateway survivor = cluster.allBut(victim).get(random.nextInt(2));
+        Gateway either = random.nextBoolean() ? victim : survivor;
+        return switch (this) {
+            case PARTITION -> {
+                cluster.isolate(victim);
+                yield List.of(victim, survivor);
+            }
+            case KILL -> {
+                victim.node().kill9();
+                cluster.awaitMissed(victim);
+                yield List.of(survivor);
+            }
+            case POWER_CUT, REPLACED_DISK, OLDER_BACKUP -> {
+                cluster.cutPower(victim);
+                cluster.awaitMissed(victim);
+                if (this != POWER_CUT) destroyDisk(cluster, victim, model);
+                yield List.of(survivor);
+            }
+            case SKEWED_CLOCK -> {
+                Duration offset = CLOCK_OFFSETS.get(random.nextInt(CLOCK_OFFSETS.size()));
+                Log.line("the clock of %s is off by %d minutes", victim, offset.toMinutes());
+                cluster.setClock(victim, offset);
+                yield List.of(either);
+            }
+            case FULL_DISK -> {
+                cluster.diskOf(victim).fill();
+                yield List.of(either);
+            }
+        };
+    }
+
+    void repair(Cluster cluster, Gateway victim) throws Exception {
+        switch (this) {
+            case PARTITION -> cluster.reconnect();
+            case KILL, POWER_CUT, REPLACED_DISK -> cluster.powerOn(victim);
+            case SKEWED_CLOCK -> cluster.setClock(victim, Duration.ZERO);
+            case FULL_DISK -> cluster.diskOf(victim).free();
+            case OLDER_BACKUP -> {
+                cluster.restore(victim);
+                cluster.powerOn(victim);
+            }
+        }
+        cluster.awaitAllUp();
+    }
+
+    private static void destroyDisk(Cluster cluster, Gateway victim, Model model) throws Exception {
+        Set<String> surviving = new HashSet<>();
+        for (Gateway other : cluster.allBut(victim)) surviving.addAll(cluster.filesOn(other));
+        Log.line("the disk of %s is destroyed; %d files had no copy yet", victim, model.keepOnly(surviving));
+        cluster.replaceDisk(victim);
+    }
+}
