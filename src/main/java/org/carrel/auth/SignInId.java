@@ -3,12 +3,12 @@ package org.carrel.auth;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// The ID of one sign-in (`SignedIn.login`). Its first 43 characters are `after`, six base-36 digits with the number
-/// of the user's last sign-out from all browsers, and 192 random bits. The mark of a `ProviderSession` may follow.
+/// The ID of one sign-in (`SignedIn.login`). Its first 43 characters are `after`, seven base-36 digits with the number
+/// of the user's last sign-out from all browsers, and 186 random bits. The mark of a `ProviderSession` may follow.
 /// Earlier versions made all 43 characters random, and accept no other length.
 final class SignInId {
     private static final String PREFIX = "after";
-    private static final int DIGITS = 6;
+    private static final int DIGITS = 7;
     private static final int RADIX = 36;
     private static final int NUMBER_END = PREFIX.length() + DIGITS;
 

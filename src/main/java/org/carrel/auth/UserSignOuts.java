@@ -24,6 +24,10 @@ public record UserSignOuts(Map<String, Long> numbers, Map<String, Long> seconds)
     /// 126 bits
     private static final int DIGEST_LENGTH = 21;
 
+    /// Keeps the numbers short enough for a `SignInId`, however wrong a clock is.
+    private static final long MAX_SECONDS =
+            Instant.parse("3000-01-01T00:00:00Z").getEpochSecond();
+
     public UserSignOuts {
         numbers = twoHighest(numbers);
         seconds = twoHighest(seconds);
@@ -42,9 +46,11 @@ public record UserSignOuts(Map<String, Long> numbers, Map<String, Long> seconds)
         return numbers.values().stream().max(Long::compare).orElse(0L);
     }
 
-    /// Adds a sign-out.
+    /// Adds a sign-out. Its number is at least the time in seconds, so that it also exceeds the numbers of earlier
+    /// sign-outs that this node has not received.
     public UserSignOuts plus(Instant at, String spared) {
-        return merged(new UserSignOuts(Map.of(spared, lastNumber() + 1), Map.of(spared, at.getEpochSecond())));
+        long number = Math.max(lastNumber() + 1, Math.min(at.getEpochSecond(), MAX_SECONDS));
+        return merged(new UserSignOuts(Map.of(spared, number), Map.of(spared, at.getEpochSecond())));
     }
 
     boolean ends(SignedIn signedIn) {

@@ -111,7 +111,7 @@ public final class UserRegister implements UserDirectory, Accounts, Troubles {
     /// Two gateways can give one person two names during a partition. The account that was created first is used.
     Optional<RegisteredUser> user(Subject subject) {
         return bySubject.getOrDefault(subject, Set.of()).stream()
-                .flatMap(id -> historyOf(id.firstName()).currentNameOf(id).flatMap(this::user).stream())
+                .flatMap(id -> currentNameOf(id).flatMap(this::user).stream())
                 .filter(it -> it.subject().equals(Optional.of(subject)))
                 .min(Comparator.comparing(RegisteredUser::since).thenComparing(RegisteredUser::id));
     }
@@ -165,7 +165,11 @@ public final class UserRegister implements UserDirectory, Accounts, Troubles {
             if (heir.isEmpty()) break;
             owner = heir.get();
         }
-        return historyOf(owner.firstName()).currentNameOf(owner);
+        return currentNameOf(owner);
+    }
+
+    private Optional<UserId> currentNameOf(AccountId account) {
+        return historyOf(account.firstName()).currentNameOf(account, histories::containsKey);
     }
 
     @Override
@@ -277,22 +281,29 @@ public final class UserRegister implements UserDirectory, Accounts, Troubles {
     private void index(RegisteredUser stored) {
         boolean matters;
         synchronized (indexing) {
-            NameHistory before = historyOf(stored.id().firstName());
-            NameHistory history = before.with(stored);
-            histories.put(history.name(), history);
             stored.subject()
                     .ifPresent(subject -> bySubject
                             .computeIfAbsent(subject, _ -> ConcurrentHashMap.newKeySet())
                             .add(stored.id()));
-            RegisteredUser holder = history.holder().orElseThrow();
-            matters = indexByName(holder);
-            for (RegisteredUser renamed : history.renamed())
-                if (!histories.containsKey(renamed.user())) matters |= indexByName(renamed);
-            for (RegisteredUser renamed : before.renamed())
-                if (renamed.id().equals(holder.id()) && !histories.containsKey(renamed.user()))
-                    byName.remove(renamed.user());
+            matters = index(historyOf(stored.id().firstName()).with(stored));
         }
         if (matters) changed();
+    }
+
+    /// @return whether anything has changed that decides about access
+    private boolean index(NameHistory history) {
+        UserId name = history.name();
+        Optional<UserId> displaced = user(name).map(it -> it.id().firstName()).filter(first -> !first.equals(name));
+        List<RegisteredUser> renamedBefore = historyOf(name).renamed(histories::containsKey);
+        histories.put(name, history);
+        if (displaced.isPresent()) byName.remove(name);
+        boolean matters = history.holder().map(this::indexByName).orElse(false);
+        for (RegisteredUser renamed : history.renamed(histories::containsKey)) matters |= indexByName(renamed);
+        for (RegisteredUser renamed : renamedBefore)
+            if (renamed.id().equals(history.holder().orElseThrow().id())) byName.remove(renamed.user());
+        // An account that had this name only because of a conflict gets another suffix.
+        if (displaced.isPresent()) matters |= index(historyOf(displaced.get()));
+        return matters;
     }
 
     /// @return whether anything has changed that decides about access
@@ -307,7 +318,7 @@ public final class UserRegister implements UserDirectory, Accounts, Troubles {
 
     private void indexFileUser(UserId name, int generation) {
         synchronized (indexing) {
-            histories.put(name, historyOf(name).inUsersFile(generation));
+            index(historyOf(name).inUsersFile(generation));
         }
         changed();
     }

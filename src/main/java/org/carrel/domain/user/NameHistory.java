@@ -2,8 +2,10 @@ package org.carrel.domain.user;
 
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -108,20 +110,29 @@ public record NameHistory(UserId name, List<RegisteredUser> accounts, int fileGe
                         .isPresent());
     }
 
+    /// @param isUsed whether a name has a history of its own
     /// @return empty if the account was removed or is unknown
-    public Optional<UserId> currentNameOf(AccountId id) {
+    public Optional<UserId> currentNameOf(AccountId id, Predicate<UserId> isUsed) {
         if (isRemoved(id)) return Optional.empty();
-        return find(id).map(this::nameOf).or(() -> id.equals(currentId()) ? Optional.of(name) : Optional.empty());
+        return find(id).map(it -> nameOf(it, isUsed))
+                .or(() -> id.equals(currentId()) ? Optional.of(name) : Optional.empty());
     }
 
     /// The accounts that lost the name to another account, under their new names.
-    public List<RegisteredUser> renamed() {
-        return accounts.stream().skip(1).map(it -> it.named(nameOf(it))).toList();
+    public List<RegisteredUser> renamed(Predicate<UserId> isUsed) {
+        return accounts.stream().skip(1).map(it -> it.named(nameOf(it, isUsed))).toList();
     }
 
-    private UserId nameOf(RegisteredUser account) {
+    /// A node that does not know of the conflict yet can give the name with the suffix to somebody else.
+    private UserId nameOf(RegisteredUser account, Predicate<UserId> isUsed) {
         if (account.id().equals(accounts.getFirst().id())) return name;
-        String suffix = "-" + "%08x".formatted(account.id().value().hashCode()).substring(8 - SUFFIX_LENGTH);
+        int number = account.id().value().hashCode();
+        while (isUsed.test(withSuffix(number))) number++;
+        return withSuffix(number);
+    }
+
+    private UserId withSuffix(int number) {
+        String suffix = "-" + HexFormat.of().toHexDigits(number, SUFFIX_LENGTH);
         return new UserId(name.value().substring(0, Math.min(name.value().length(), MAX_NAME_LENGTH - suffix.length()))
                 + suffix);
     }

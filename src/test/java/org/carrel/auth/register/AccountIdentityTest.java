@@ -22,6 +22,7 @@ import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.Subject;
 import org.carrel.domain.user.UserId;
 import org.carrel.support.AuthNode;
+import org.carrel.support.Stores;
 import org.carrel.support.TestClock;
 import org.carrel.support.TestRequest;
 import org.junit.jupiter.api.BeforeEach;
@@ -259,6 +260,35 @@ class AccountIdentityTest {
         add(one, BEN, "second");
         assertThat(one.restarted().users.handOver(renamed, BEN)).isEmpty();
         assertThat(one.register.present()).isEmpty();
+    }
+
+    @Test
+    void a_user_who_was_renamed_in_a_conflict_is_not_confused_with_a_newcomer_who_got_the_new_name() throws Exception {
+        add(behind, ADA, "first");
+        AccountId second = add(one, ADA, "second");
+        TestRequest token = one.token(ADA);
+        Stores.send(behind.store, true, one.store, true);
+        UserId contested = one.register.nameOf(second).orElseThrow();
+        AccountId newcomer = add(behind, contested, "newcomer", "admin");
+
+        for (AuthNode node : healedAndRestarted()) {
+            UserId renamed = node.register.nameOf(second).orElseThrow();
+            assertThat(renamed).isNotEqualTo(contested);
+            assertThat(node.register.idOf(renamed)).isEqualTo(second);
+            assertThat(node.register.idOf(contested)).isEqualTo(newcomer);
+            assertThat(node.who(token).map(Principal::user)).contains(renamed);
+        }
+    }
+
+    @Test
+    void a_sign_out_ends_sign_ins_that_followed_an_earlier_sign_out_on_the_other_side() throws Exception {
+        add(one, ADA, "ada");
+        heal(one, behind);
+        one.auth.signOutEverywhere(ADA, TestRequest.get("/"));
+        TestRequest cookie = one.signIn(ADA);
+        clock.advance(Duration.ofHours(1));
+        behind.auth.signOutEverywhere(ADA, TestRequest.get("/"));
+        for (AuthNode node : healedAndRestarted()) assertThat(node.who(cookie)).isEmpty();
     }
 
     @Test

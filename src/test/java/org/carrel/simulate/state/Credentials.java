@@ -204,9 +204,14 @@ final class Credentials implements Feature {
         if (mustEnd || missed.isEmpty()) requireRight(isAccepted, !mustEnd, node, signIn.label());
     }
 
-    /// A sign-out must end every sign-in that came before it in true time.
+    /// A sign-out must end every sign-in that came before it in true time. There is one exception: its gateway has
+    /// missed an earlier sign-out of the user, and its clock is also behind the time of the earlier sign-outs.
     private boolean mustEnd(SignIn signIn, SignOut signOut) {
-        return signOuts.indexOf(signOut) >= signIn.earlier();
+        boolean hasSeenAll =
+                signIn.known().stream().allMatch(it -> signOut.event().saw(it.event()));
+        boolean isLaterByClock = signIn.known().stream()
+                .allMatch(it -> it.at().plusSeconds(signIn.known().size()).isBefore(signOut.at()));
+        return signOuts.indexOf(signOut) >= signIn.earlier() && (hasSeenAll || isLaterByClock);
     }
 
     private List<SignOut> signOutsOf(Node node, UserId name) {
