@@ -139,6 +139,20 @@ public final class LocalHomes implements Homes {
         return true;
     }
 
+    interface Step<T> {
+        Optional<T> run() throws IOException;
+    }
+
+    /// Runs a step unless the home is closed. `close` waits for the step.
+    <T> Optional<T> unlessClosed(Owner user, Step<T> step) throws IOException {
+        beginning.readLock().lock();
+        try {
+            return closed.containsKey(user) ? Optional.empty() : step.run();
+        } finally {
+            beginning.readLock().unlock();
+        }
+    }
+
     void reopen(Owner user) {
         closed.remove(user);
     }

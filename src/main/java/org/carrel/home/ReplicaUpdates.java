@@ -131,7 +131,12 @@ final class ReplicaUpdates implements AutoCloseable {
         return lastAttempt.getOrDefault(user, Instant.MIN).isBefore(now.minus(interval));
     }
 
+    /// Does nothing during a move, because the moved home would then seem to be older than its replica.
     private Optional<StoredCopy> advance(StoredCopy home, String writer) throws IOException {
+        return homes.unlessClosed(home.user(), () -> writeNextGeneration(home, writer));
+    }
+
+    private Optional<StoredCopy> writeNextGeneration(StoredCopy home, String writer) throws IOException {
         Lineage lineage = home.label().lineage().orElseGet(() -> Lineage.start(UUID.randomUUID()));
         HomeLabel next = home.label().with(lineage.next(writer));
         if (next.account().isEmpty())

@@ -12,6 +12,8 @@ final class Rounds implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Rounds.class);
     /// Combines a burst of requests into one round.
     private static final Duration MIN_PAUSE = Duration.ofMillis(100);
+    /// Short, because a round may be waiting for a disk that hangs.
+    private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500);
 
     private final Semaphore requests = new Semaphore(0);
     private final Thread thread;
@@ -54,5 +56,10 @@ final class Rounds implements AutoCloseable {
     @Override
     public void close() {
         thread.interrupt();
+        try {
+            if (thread.isAlive()) thread.join(CLOSE_TIMEOUT);
+        } catch (InterruptedException hurry) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

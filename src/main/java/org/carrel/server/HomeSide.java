@@ -44,7 +44,7 @@ import org.carrel.store.ReplicatedStore;
 /// shared.
 final class HomeSide implements AutoCloseable {
     /// Between the caretaker's rounds where nothing is replicated. A change of an account starts a round at once.
-    private static final Duration CARETAKER_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration CARETAKER_INTERVAL = Duration.ofMinutes(5);
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private final Settings settings;

@@ -309,4 +309,16 @@ class HomeRecoveryTest {
         assertThat(lab.filesOf(ADA)).containsExactly("from n1/thesis=dear");
         assertThat(n1.problems()).isEmpty();
     }
+
+    @Test
+    void a_home_is_not_replicated_while_it_is_being_moved() throws Exception {
+        Machine holder = replicated("thesis", "monday");
+        n1.work("thesis", "tuesday");
+        HomeLabel before = holder.replica().orElseThrow().label();
+        assertThat(n1.desk.open(ADA, lab.other(n1, holder).name)).isInstanceOf(Answer.Done.class);
+        lab.replicate(n1);
+        assertThat(holder.replica().orElseThrow().label())
+                .as("a newer replica would undo the move")
+                .isEqualTo(before);
+    }
 }

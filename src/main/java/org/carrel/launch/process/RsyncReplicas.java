@@ -79,8 +79,12 @@ final class RsyncReplicas implements ReplicaFiles {
     private static final String KEEP_UNREADABLE =
             "exec rsync --recursive --links --perms --times --ignore-existing --link-dest=\"$1\" \"$1/\" \"$2/\"";
 
-    /// Writes the new files of a transfer to the disk. The other files are links to an earlier transfer.
-    private static final String FLUSH = "exec find \"$1\" -xdev -type f -links 1 -readable -exec sync {} +";
+    /// Writes the new files of a transfer to the disk; the other files are links to an earlier transfer. If there are
+    /// many new files, flushing the whole file system is much faster than flushing each.
+    private static final String FLUSH = """
+            [ "$(find "$1" -xdev -type f -links 1 | head -n 200 | wc -l)" -lt 200 ] || exec sync --file-system "$1"
+            exec find "$1" -xdev -type f -links 1 -readable -exec sync {} +
+            """;
 
     private final HomesDirectory homes;
     private final LocalHomeFiles.Owners owners;

@@ -287,4 +287,13 @@ class ReplicasTest {
             assertThat(entries.getNextEntry().getName()).isEqualTo("./note");
         }
     }
+
+    @Test
+    void a_home_with_many_files_is_replicated() throws Exception {
+        for (int i = 0; i < 250; i++) Files.writeString(home.resolve("file" + i), "number " + i);
+        assertThat(copy()).isEmpty();
+        try (Stream<Path> all = Files.list(replica.resolve("files"))) {
+            assertThat(all).hasSize(250);
+        }
+    }
 }
