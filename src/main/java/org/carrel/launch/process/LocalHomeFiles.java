@@ -72,8 +72,8 @@ final class LocalHomeFiles implements HomeFiles {
         Owner user = request.user();
         Path home = at(user);
         FileOwner owner = owners.of(user);
-        HomeLabel label = checkedLabel(request);
         if (!isThere(home, owner)) return directory.labels().locked(user, () -> create(request, home, owner));
+        HomeLabel label = checkedLabel(request);
         if (apart) requireTheirs(home, user, owner);
         HomeLabel wanted = completed(label, request);
         if (wanted.equals(label)) return home;
@@ -106,6 +106,7 @@ final class LocalHomeFiles implements HomeFiles {
 
     private Path create(HomeRequest request, Path home, FileOwner owner) throws IOException {
         checkedLabel(request);
+        // Another session of the user may have been first.
         if (isThere(home, owner)) return home;
         // A label that is left from a lost directory must not make the new directory look like the old home.
         directory.labels().write(request.user().value(), completed(HomeLabel.NONE, request));

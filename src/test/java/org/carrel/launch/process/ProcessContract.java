@@ -219,7 +219,9 @@ abstract class ProcessContract extends LauncherContract {
         // behind the starter, a line that broke is noticed a moment later
         Await.until("nothing but the home", () -> {
             try (var left = Files.list(directories.homes())) {
-                return left.toList().equals(List.of(directories.homes().resolve("ada")));
+                return left.filter(path -> !path.endsWith(".labels"))
+                        .toList()
+                        .equals(List.of(directories.homes().resolve("ada")));
             }
         });
         ByteArrayOutputStream none = new ByteArrayOutputStream();

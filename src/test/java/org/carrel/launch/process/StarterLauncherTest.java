@@ -147,6 +147,7 @@ class StarterLauncherTest extends ProcessContract {
             out.writeLong(0);
             out.writeByte(0);
             out.writeByte(0);
+            text(out, "");
             return bytes.toByteArray();
         }
 
