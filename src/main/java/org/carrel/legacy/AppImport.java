@@ -1,11 +1,12 @@
 package org.carrel.legacy;
 
+import static org.carrel.legacy.LegacyRights.confirmed;
+
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -27,16 +28,14 @@ import org.carrel.legacy.LegacyApp.Stamped;
 
 /// Applies an earlier version's copy of an app to the app's record.
 ///
-/// A part is applied unless its stamp is below the part's change count, which is the stamp that this node sends. The
-/// count is then raised to the stamp, so an echo changes nothing. If the record still differs from the copy, because a
-/// grant was refused, the count is raised by one more, and the earlier version takes this node's value.
+/// Each part has a change count, which is the stamp that this node sends. A received part is ignored if its stamp is
+/// below the count, or if it is an echo. Otherwise [LegacyRights] translates it, and the count is raised to the stamp.
+/// If the record still differs from the copy, because a grant was refused, the count is raised by one more, and the
+/// earlier version takes this node's value.
 ///
 /// The earlier versions send only their latest state and pass on each other's, so a grant cannot be told from a copy
 /// that missed a revocation. They can therefore lift only their own revocations, never one from an upgraded node.
 record AppImport(LegacyApp old, AccountNames accounts) {
-    /// All nodes record the earlier versions' revocations under this writer, with counters made from the stamps.
-    private static final String WRITER = "legacy";
-
     AppRecord into(Optional<AppRecord> known) {
         AppRecord app = known.orElseGet(
                 () -> AppRecord.empty(old.guid(), old.id(), accounts.idOf(old.publisher()), old.created()));
@@ -49,8 +48,12 @@ record AppImport(LegacyApp old, AccountNames accounts) {
 
     private AppRecord withLabels(AppRecord app) {
         Stamped<AppNames> names = old.names();
-        if (isStale(names, app, AppRecord.LABELS)) return app;
-        AppLabels labels = app.labels().set(names.value(), writerOf(names));
+        AppLabels known = app.labels();
+        if (!isNew(names, app, AppRecord.LABELS, known.names())) return app;
+        AppLabels labels = new AppLabels(
+                confirmed(known.name(), names.at(), names.value().name()),
+                confirmed(known.title(), names.at(), names.value().title()),
+                confirmed(known.address(), names.at(), known.addressFor(names.value())));
         return app.with(
                 labels,
                 app.rights(),
@@ -61,7 +64,7 @@ record AppImport(LegacyApp old, AccountNames accounts) {
 
     private AppRecord withRights(AppRecord app) {
         Stamped<Permissions> received = old.permissions();
-        if (isStale(received, app, AppRecord.RIGHTS)) return app;
+        if (!isNew(received, app, AppRecord.RIGHTS, sentPermissions(app))) return app;
         Permissions wanted = received.value();
         AppRights before = app.rights();
         AppRights rights = new AppRights(
@@ -70,11 +73,12 @@ record AppImport(LegacyApp old, AccountNames accounts) {
                 applied(before.viewers(), accountsOf(wanted.users(), before.viewers()), received.at()),
                 applied(before.groups(), wanted.groups(), received.at()));
         AppRecord changed = app.with(app.labels(), rights, app.trusted(), app.variables(), app.changes());
-        Permissions sent = LegacyApp.of(changed.view(accounts), app.changes())
-                .permissions()
-                .value();
-        return app.with(
-                app.labels(), rights, app.trusted(), app.variables(), counted(app, AppRecord.RIGHTS, received, sent));
+        ChangeCounts counts = counted(app, AppRecord.RIGHTS, received, sentPermissions(changed));
+        return app.with(app.labels(), rights, app.trusted(), app.variables(), counts);
+    }
+
+    private Permissions sentPermissions(AppRecord app) {
+        return LegacyApp.of(app.view(accounts), app.changes()).permissions().value();
     }
 
     /// The accounts that a list of names stands for. A name that is already listed keeps its account, so a newcomer
@@ -107,7 +111,7 @@ record AppImport(LegacyApp old, AccountNames accounts) {
 
     private AppRecord withTrust(AppRecord app) {
         Stamped<Boolean> received = old.trusted();
-        if (isStale(received, app, AppRecord.TRUST)) return app;
+        if (!isNew(received, app, AppRecord.TRUST, app.trusted().inForce())) return app;
         Right trusted = applied(app.trusted(), received.value(), received.at());
         return app.with(
                 app.labels(),
@@ -119,15 +123,14 @@ record AppImport(LegacyApp old, AccountNames accounts) {
 
     private static AppRecord withVariable(AppRecord app, String name, Stamped<Optional<SecretValue>> received) {
         String part = AppRecord.variablePart(name);
-        if (app.deleted() || isStale(received, app, part)) return app;
+        if (app.deleted() || !isNew(received, app, part, app.variables().valueOf(name))) return app;
         Map<String, Variables.Variable> all = new HashMap<>(app.variables().byName());
-        Variables.Variable variable = all.getOrDefault(name, Variables.Variable.UNSET);
-        if (!all.containsKey(name) || !variable.value().equals(received.value())) {
-            Right present = applied(variable.present(), received.value().isPresent(), received.at());
-            Variables.Setting setting = new Variables.Setting(
-                    received.value().filter(_ -> present.inForce()), Instant.ofEpochMilli(received.at()));
-            variable = new Variables.Variable(variable.setting().set(setting, writerOf(received)), present);
-        }
+        Variables.Variable known = all.getOrDefault(name, Variables.Variable.UNSET);
+        Right present = applied(known.present(), received.value().isPresent(), received.at());
+        Variables.Setting setting = new Variables.Setting(
+                received.value().filter(_ -> present.inForce()), Instant.ofEpochMilli(received.at()));
+        Variables.Variable variable =
+                new Variables.Variable(confirmed(known.setting(), received.at(), setting), present);
         all.put(name, variable);
         return app.with(
                 app.labels(),
@@ -138,27 +141,21 @@ record AppImport(LegacyApp old, AccountNames accounts) {
     }
 
     private static Right applied(Right right, boolean inForce, long stamp) {
-        if (inForce == right.inForce()) return right;
-        return right.merged(new Right(inForce, Map.of(WRITER, 2 * stamp + (inForce ? 0 : 1))));
+        return LegacyRights.imported(right, stamp, inForce, false);
     }
 
     private static Rights applied(Rights rights, Set<String> inForce, long stamp) {
-        Map<String, Right> members = new HashMap<>(rights.members());
-        inForce.forEach(member -> members.putIfAbsent(member, Right.GIVEN));
-        members.replaceAll((member, right) -> applied(right, inForce.contains(member), stamp));
-        return new Rights(members, rights.others());
+        return LegacyRights.imported(rights, stamp, inForce, inForce);
     }
 
-    private static boolean isStale(Stamped<?> received, AppRecord app, String part) {
-        return received.at() < app.changes().of(part);
+    /// @param sent the value that this node sends for the part
+    private static <T> boolean isNew(Stamped<T> received, AppRecord app, String part, T sent) {
+        long count = app.changes().of(part);
+        return received.at() > count
+                || received.at() == count && !received.value().equals(sent);
     }
 
     private static <T> ChangeCounts counted(AppRecord app, String part, Stamped<T> received, T result) {
         return app.changes().atLeast(part, received.at() + (result.equals(received.value()) ? 0 : 1));
-    }
-
-    /// The same on every node that imports this value.
-    private static String writerOf(Stamped<?> received) {
-        return "legacy-" + received.at() + "-" + Objects.hashCode(received.value());
     }
 }

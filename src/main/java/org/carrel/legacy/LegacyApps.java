@@ -33,7 +33,8 @@ public final class LegacyApps implements LegacyState {
 
     private final ReplicatedStore store;
     private final ReplicatedMap<AppRecord> apps;
-    private final AccountNames accounts;
+    private final Accounts accounts;
+    private final AccountNames names;
 
     public record AskChanges(String run, long position, long waitMillis) {}
 
@@ -44,7 +45,8 @@ public final class LegacyApps implements LegacyState {
     public LegacyApps(ReplicatedStore store, ReplicatedMap<AppRecord> apps, Accounts accounts) {
         this.store = store;
         this.apps = apps;
-        this.accounts = new ListedAccounts(accounts);
+        this.accounts = accounts;
+        this.names = new ListedAccounts(accounts);
     }
 
     @Override
@@ -64,7 +66,11 @@ public final class LegacyApps implements LegacyState {
     /// A damaged file does not prevent the start, as in the earlier versions.
     private void importFile(Path file) {
         try {
-            receive(Json.readAnswer(Files.readAllBytes(file), LegacyApp.class));
+            LegacyApp old = Json.readAnswer(Files.readAllBytes(file), LegacyApp.class);
+            // Only the authors have certainly had an account. Other names may have been granted access in advance.
+            accounts.noteUsed(List.of(old.publisher()));
+            accounts.noteUsed(old.history().uploaders());
+            receive(old);
         } catch (IOException | RuntimeException damaged) {
             // The parser's message is left out because it may quote a secret.
             log.warn(
@@ -74,12 +80,24 @@ public final class LegacyApps implements LegacyState {
         }
     }
 
+    /// From now on, deleting an app also deletes its retired file, which contains the app's secrets.
+    public void eraseRetiredFilesOfDeletedApps(Path stateDirectory) {
+        apps.subscribe((guid, app) -> {
+            if (!app.deleted()) return;
+            try {
+                RetiredFiles.erase(stateDirectory, DIRECTORY, guid + ".json");
+            } catch (IOException failed) {
+                log.warn("could not delete the old file of a deleted app guid={}", guid, failed);
+            }
+        });
+    }
+
     void receive(LegacyApp old) {
-        apps.merge(Map.of(old.guid(), new AppImport(old, accounts).into(apps.get(old.guid()))));
+        apps.merge(Map.of(old.guid(), new AppImport(old, names).into(apps.get(old.guid()))));
     }
 
     LegacyApp export(AppRecord app) {
-        return LegacyApp.of(app.view(accounts), app.changes());
+        return LegacyApp.of(app.view(names), app.changes());
     }
 
     @Override

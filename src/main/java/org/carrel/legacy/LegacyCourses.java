@@ -1,5 +1,7 @@
 package org.carrel.legacy;
 
+import static org.carrel.legacy.LegacyRights.confirmed;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.api.CourseRequest;
 import org.carrel.api.Json;
+import org.carrel.domain.course.Course;
 import org.carrel.domain.course.CourseRecord;
 import org.carrel.domain.replication.ChangeCounts;
 import org.carrel.store.Batch;
@@ -80,9 +83,24 @@ public final class LegacyCourses implements LegacyState, LegacyCall<LegacyCourse
         if (plan == null) return known.with(true, counts.atLeast(CourseRecord.PLAN, revision.at()));
         // With the higher stamp, the sender deletes the course too.
         if (known.deleted()) return known.with(true, counts.atLeast(CourseRecord.PLAN, revision.at() + 1));
-        if (revision.at() < counts.of(CourseRecord.PLAN)) return known;
-        return known.set(plan.course(revision.id()), "legacy-" + revision.at() + "-" + plan.hashCode())
-                .with(false, counts.atLeast(CourseRecord.PLAN, revision.at()));
+        long at = revision.at();
+        long count = counts.of(CourseRecord.PLAN);
+        if (at < count) return known;
+        Course course = plan.course(revision.id());
+        boolean isEcho = at == count
+                && !known.equals(CourseRecord.EMPTY)
+                && known.course(revision.id()).equals(Optional.of(course));
+        if (isEcho) return known;
+        return new CourseRecord(
+                confirmed(known.title(), at, course.title()),
+                confirmed(known.groups(), at, course.groups()),
+                confirmed(known.apps(), at, course.apps()),
+                confirmed(known.people(), at, course.people()),
+                confirmed(known.times(), at, CourseRecord.Times.of(course.schedule())),
+                confirmed(known.warm(), at, course.warm()),
+                confirmed(known.reserve(), at, course.reserve()),
+                false,
+                counts.atLeast(CourseRecord.PLAN, at));
     }
 
     @Override

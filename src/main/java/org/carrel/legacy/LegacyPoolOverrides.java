@@ -79,12 +79,11 @@ public record LegacyPoolOverrides(
     private void receive(String pool, Choice choice) {
         if (choice.at() <= countOf(pool)) return;
         PoolOverride known = overrideOf(pool);
-        String writer = "legacy-" + choice.at();
         records.merge(Map.of(
                 pool,
                 new PoolOverride(
-                        known.size().set(Optional.of(choice.size()), writer),
-                        known.serving().set(!choice.draining(), writer),
+                        LegacyRights.confirmed(known.size(), choice.at(), Optional.of(choice.size())),
+                        LegacyRights.imported(known.serving(), choice.at(), !choice.draining(), true),
                         known.changes().atLeast(PoolOverride.CHOICE, choice.at()))));
     }
 

@@ -1,10 +1,14 @@
 package org.carrel.legacy;
 
+import static org.carrel.domain.replication.LegacyRevision.COUNTERS_PER_REVISION;
+import static org.carrel.domain.replication.LegacyRevision.WRITER;
+
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.carrel.domain.replication.Latest;
+import org.carrel.domain.replication.LegacyRevision;
 import org.carrel.domain.replication.Right;
 import org.carrel.domain.replication.Rights;
 
@@ -17,17 +21,12 @@ import org.carrel.domain.replication.Rights;
 /// In the other direction, a record is exported with a stored offset plus the number of changes that this version
 /// has made to it. That revision rises with every change and every merge, so the earlier nodes accept the record.
 final class LegacyRights {
-    private static final String WRITER = "legacy";
-    /// A counter is this multiple of the revision, plus 1 if revoked, or plus 2 if this version lifted the revocation.
-    private static final int COUNTERS_PER_REVISION = 4;
-
     private LegacyRights() {}
 
     /// @param sawRevoked whether the sender's previous message showed the right as revoked. Only then is it certain
     ///                   that the sender has granted it again, and has not just missed a revocation.
     static Right imported(Right known, long revision, boolean inForce, boolean sawRevoked) {
-        Right merged =
-                known.merged(new Right(inForce, Map.of(WRITER, COUNTERS_PER_REVISION * revision + (inForce ? 0 : 1))));
+        Right merged = known.merged(new LegacyRevision(revision).right(inForce));
         return inForce && sawRevoked ? merged.grant() : merged;
     }
 
@@ -46,8 +45,18 @@ final class LegacyRights {
     /// The value replaces this node's value, and on other nodes every value with a lower revision.
     /// @param value must have the same `hashCode` on every node, as strings and records of strings do
     static <T> Latest<T> imported(Latest<T> known, long revision, T value) {
-        // Two earlier nodes can give different values the same revision.
-        return known.setAbove(revision - 1, value, WRITER + value.hashCode());
+        return known.setAbove(revision - 1, value, writerOf(value));
+    }
+
+    /// Like [#imported(Latest, long, Object)], but an unchanged value takes the revision too. The sender may have
+    /// changed the value and changed it back, and another node may yet import the value in between.
+    static <T> Latest<T> confirmed(Latest<T> known, long revision, T value) {
+        return imported(known, revision, value).merged(new Latest<>(revision, writerOf(value), value));
+    }
+
+    /// Two earlier nodes can give different values the same revision.
+    private static String writerOf(Object value) {
+        return WRITER + value.hashCode();
     }
 
     /// The number of changes that this version has made.

@@ -3,6 +3,7 @@ package org.carrel.legacy;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -44,6 +45,17 @@ final class RetiredFiles {
         for (Path other : files)
             if (!MARKED.contains(other) && Files.exists(stateDirectory.resolve(other), LinkOption.NOFOLLOW_LINKS))
                 Files.move(stateDirectory.resolve(other), archived(stateDirectory, other));
+    }
+
+    /// Deletes one file from every retired copy of a directory.
+    /// @param directory relative to the state directory
+    static void erase(Path stateDirectory, Path directory, String file) throws IOException {
+        Path first = stateDirectory.resolve(ARCHIVE).resolve(directory);
+        if (Files.notExists(first.resolveSibling(""))) return;
+        try (DirectoryStream<Path> copies =
+                Files.newDirectoryStream(first.resolveSibling(""), first.getFileName() + "{,.*}")) {
+            for (Path copy : copies) Files.deleteIfExists(copy.resolve(file));
+        }
     }
 
     /// A restored backup can bring the old files a second time.

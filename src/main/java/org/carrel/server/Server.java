@@ -278,7 +278,9 @@ public final class Server implements AutoCloseable {
                     settings.runDirectory()));
 
             ReplicatedMap<AppRecord> apps = store.map(PublishedAppStore.TYPE);
-            legacy.add(new LegacyApps(store, apps, accounts));
+            LegacyApps legacyApps = new LegacyApps(store, apps, accounts);
+            legacy.add(legacyApps);
+            legacyApps.eraseRetiredFilesOfDeletedApps(settings.stateDirectory());
             published = open(new PublishingSide(
                     settings, sources, launcher, new PublishedAppStore(apps, accounts), users::groupsOf, time));
             ReplicatedMap<CourseRecord> planned = store.map(CourseStore.TYPE);

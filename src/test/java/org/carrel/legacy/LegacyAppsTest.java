@@ -31,6 +31,7 @@ import org.carrel.publish.ListedAccounts;
 import org.carrel.publish.PublishedAppStore;
 import org.carrel.store.ReplicatedMap;
 import org.carrel.store.ReplicatedStore;
+import org.carrel.support.AuthNode;
 import org.carrel.support.Stores;
 import org.carrel.support.TestClock;
 import org.junit.jupiter.api.BeforeEach;
@@ -157,11 +158,47 @@ class LegacyAppsTest {
     }
 
     @Test
+    void a_newcomer_gets_only_what_was_granted_in_advance_and_not_the_apps_of_a_former_author() throws Exception {
+        UserId cleo = new UserId("cleo");
+        Files.writeString(
+                state.resolve("publishing/apps/" + GUID + ".json"),
+                STORED.replace("\"uploaders\":[{\"value\":\"ben\"}]", "\"uploaders\":[{\"value\":\"cleo\"}]")
+                        .replace("\"owners\":[", "\"owners\":[{\"value\":\"cleo\"},{\"value\":\"ada\"},"));
+        AuthNode node = new AuthNode(state, clock);
+        ReplicatedMap<AppRecord> imported = node.store.map(PublishedAppStore.TYPE);
+        new LegacyApps(node.store, imported, node.register).importFiles(state);
+
+        for (UserId name : List.of(BEN, cleo, ADA)) node.users.add(name, Optional.of(AuthNode.hash("x")), Set.of());
+        PublishedApp app = imported.get(GUID).orElseThrow().view(new ListedAccounts(node.register));
+        assertThat(app.owners()).containsExactly(ADA);
+    }
+
+    @Test
     void a_deletion_applies_however_old_its_stamps_are() throws IOException {
         change(app -> app.permitting(OPEN, names, "n"));
         legacy.receive(copy(stored.permissions(), true));
         legacy.receive(permitting(STAMP + 5000, OPEN));
         assertThat(sent().deleted()).isTrue();
+    }
+
+    @Test
+    void deleting_an_app_erases_its_retired_files() throws IOException {
+        Files.createDirectories(state.resolve("auth"));
+        legacy.eraseRetiredFilesOfDeletedApps(state);
+        RetiredFiles.retire(state, legacy.files());
+        // A restored backup brings the file a second time.
+        Files.writeString(
+                Files.createDirectories(state.resolve("publishing/apps")).resolve(GUID + ".json"), STORED);
+        RetiredFiles.retire(state, legacy.files());
+        Path retired = state.resolve("store/format-2/publishing");
+        List<Path> copies =
+                List.of(retired.resolve("apps/" + GUID + ".json"), retired.resolve("apps.2/" + GUID + ".json"));
+
+        change(app -> app.trusting(true, "n"));
+        assertThat(copies).allMatch(Files::exists);
+        change(AppRecord::delete);
+        assertThat(copies).noneMatch(Files::exists);
+        assertThat(retired.resolve("apps/damaged.json")).exists();
     }
 
     @Test

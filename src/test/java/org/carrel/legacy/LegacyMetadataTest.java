@@ -3,11 +3,13 @@ package org.carrel.legacy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.carrel.domain.pool.PoolOverrideTest.settings;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.carrel.domain.node.Metadata;
 import org.carrel.domain.pool.PoolOverride;
 import org.carrel.domain.pool.PoolRules;
@@ -120,6 +122,38 @@ class LegacyMetadataTest {
         assertThat(own.entries().get("pool.lab"))
                 .isEqualTo(signed("2/10, draining instead of 1/5 since 2026-05-01T08:00:00.124Z", KEY));
         assertThat(overrides.version()).isEqualTo(version);
+    }
+
+    @Test
+    void a_node_that_is_upgraded_late_does_not_bring_back_an_older_override() throws Exception {
+        old = new Metadata(Map.of("pool.lab", signed(CHOICE, KEY)));
+        reconcile();
+        PoolOverride older = importedAlone("3/9, draining instead of 1/5 since 2026-05-01T07:00:00Z");
+        overrides.merge(Map.of("lab", older));
+        assertThat(rules()).isEqualTo(settings(2, 10));
+    }
+
+    @Test
+    void a_node_that_is_upgraded_late_does_not_undo_a_change_of_an_override() throws Exception {
+        old = new Metadata(Map.of("pool.lab", signed(CHOICE, KEY)));
+        reconcile();
+        overrides.update("lab", known -> known.orElseThrow().drained(true, "n"));
+        PoolOverride copy = importedAlone("2/10, draining instead of 1/5 since 2026-05-01T08:00:00.124Z");
+        overrides.update(
+                "lab",
+                known -> known.orElseThrow()
+                        .drained(false, "n")
+                        .resized(settings(1, 5), Optional.of(3), Optional.empty(), "n"));
+        overrides.merge(Map.of("lab", copy));
+        assertThat(rules()).isEqualTo(settings(3, 10));
+    }
+
+    /// The record of a node that starts with this entry and an empty store.
+    private static PoolOverride importedAlone(String choice) throws IOException {
+        ReplicatedMap<PoolOverride> records = Stores.map(PoolOverrides.TYPE);
+        new LegacyPoolOverrides(records, List.of(settings(1, 5)), KEY, _ -> new Metadata(Map.of("pool.lab", choice)))
+                .reconcile(Map.of(), false);
+        return records.get("lab").orElseThrow();
     }
 
     @Test

@@ -32,6 +32,7 @@ class LegacyRevokedNodesTest {
     Path state;
 
     private final TestClock clock = new TestClock();
+    private final ReplicatedStore store = Stores.inMemory(clock);
     private final List<Trust> opened = new ArrayList<>();
     /// only signs the words that an earlier version would send
     private ShutOutList old;
@@ -44,7 +45,6 @@ class LegacyRevokedNodesTest {
         old = listOf("old");
         old.keepIn(Stores.inMemory(clock));
         list = listOf("node");
-        ReplicatedStore store = Stores.inMemory(clock);
         legacy = new LegacyRevokedNodes(store, list.keepIn(store), list);
     }
 
@@ -80,6 +80,34 @@ class LegacyRevokedNodesTest {
         legacy.importFiles(state);
         assertThat(list.isOut(BAD)).isFalse();
         assertThat(sent().at()).isGreaterThan(out.at());
+    }
+
+    @Test
+    void a_node_that_is_upgraded_late_does_not_bring_back_an_older_word() throws IOException {
+        Word firstOut = old.say(BAD, "n3", true);
+        Word in = old.say(BAD, "n3", false);
+        Word secondOut = old.say(BAD, "n3", true);
+        receive(secondOut);
+        upgradeNodeWith(in);
+        assertThat(list.isOut(BAD)).isTrue();
+
+        list.say(BAD, "n3", false);
+        upgradeNodeWith(firstOut);
+        upgradeNodeWith(secondOut);
+        assertThat(list.isOut(BAD)).isFalse();
+    }
+
+    /// The node imports the word into an empty store, and then meets this node.
+    private void upgradeNodeWith(Word word) throws IOException {
+        ReplicatedStore empty = Stores.inMemory(clock);
+        ShutOutList late = listOf("late" + opened.size());
+        new LegacyRevokedNodes(empty, late.keepIn(empty), late)
+                .poll()
+                .orElseThrow()
+                .receive(new LegacyRevokedNodes.Response("", "", List.of(SentWord.of(word))));
+        assertThat(late.isOut(BAD)).isEqualTo(word.out());
+        Stores.exchange(store, empty);
+        assertThat(late.isOut(BAD)).isEqualTo(list.isOut(BAD));
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.replication.ChangeCounts;
 import org.carrel.domain.replication.Latest;
+import org.carrel.domain.replication.LegacyRevision;
 
 /// A [Course] in the replicated store. Each field is merged separately. The names of the components are a
 /// storage format.
@@ -40,7 +41,7 @@ public record CourseRecord(
 
     /// A [Schedule] in a form that keeps its time zone in JSON.
     public record Times(LocalDateTime first, String zone, Duration length, int weeks) {
-        static Times of(Schedule schedule) {
+        public static Times of(Schedule schedule) {
             return new Times(
                     schedule.first().toLocalDateTime(),
                     schedule.first().getZone().getId(),
@@ -70,14 +71,15 @@ public record CourseRecord(
     /// Changes only the fields that differ.
     /// @param by the store's writer
     public CourseRecord set(Course course, String by) {
+        LegacyRevision above = changes.revisionOf(PLAN);
         CourseRecord next = new CourseRecord(
-                title.set(course.title(), by),
-                groups.set(course.groups(), by),
-                apps.set(course.apps(), by),
-                people.set(course.people(), by),
-                times.set(Times.of(course.schedule()), by),
-                warm.set(course.warm(), by),
-                reserve.set(course.reserve(), by),
+                above.set(title, course.title(), by),
+                above.set(groups, course.groups(), by),
+                above.set(apps, course.apps(), by),
+                above.set(people, course.people(), by),
+                above.set(times, Times.of(course.schedule()), by),
+                above.set(warm, course.warm(), by),
+                above.set(reserve, course.reserve(), by),
                 deleted,
                 changes);
         return next.equals(this) ? this : next.with(deleted, changes.increment(PLAN, by));

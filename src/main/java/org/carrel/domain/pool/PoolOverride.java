@@ -68,11 +68,13 @@ public record PoolOverride(Latest<Optional<Size>> size, Right serving, ChangeCou
         Size now = sizeFor(settings);
         Size next = new Size(minFree.orElse(now.minFree()), max.orElse(now.max()), now.insteadOf());
         rules(settings, next, false);
-        return new PoolOverride(size.set(Optional.of(next), by), serving, changes.increment(CHOICE, by));
+        return new PoolOverride(
+                changes.revisionOf(CHOICE).set(size, Optional.of(next), by), serving, changes.increment(CHOICE, by));
     }
 
     public PoolOverride drained(boolean draining, String by) {
-        return new PoolOverride(size, draining ? serving.revoke(by) : serving.grant(), changes.increment(CHOICE, by));
+        Right next = draining ? serving.revoke(by) : changes.revisionOf(CHOICE).grant(serving);
+        return new PoolOverride(size, next, changes.increment(CHOICE, by));
     }
 
     public PoolOverride merged(PoolOverride other) {

@@ -2,6 +2,7 @@ package org.carrel.domain.publish;
 
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.replication.Latest;
+import org.carrel.domain.replication.LegacyRevision;
 
 /// The [AppNames] of an app as they are stored: each is merged separately.
 public record AppLabels(Latest<String> name, Latest<String> title, Latest<AppAddress> address) {
@@ -13,16 +14,20 @@ public record AppLabels(Latest<String> name, Latest<String> title, Latest<AppAdd
         return new AppNames(name.value(), title.value(), address.value().id());
     }
 
-    public AppLabels set(AppNames next, String by) {
-        boolean keepsAddress = next.app().equals(address.value().id());
-        return new AppLabels(
-                name.set(next.name(), by),
-                title.set(next.title(), by),
-                keepsAddress ? address : address.set(AppAddress.of(next.app()), by));
+    /// The stored address if the app stays there, because it also records where the app moved from.
+    public AppAddress addressFor(AppNames next) {
+        return next.app().equals(address.value().id()) ? address.value() : AppAddress.of(next.app());
     }
 
-    AppLabels at(AppAddress next, String by) {
-        return new AppLabels(name, title, address.set(next, by));
+    AppLabels set(AppNames next, LegacyRevision above, String by) {
+        return new AppLabels(
+                above.set(name, next.name(), by),
+                above.set(title, next.title(), by),
+                above.set(address, addressFor(next), by));
+    }
+
+    AppLabels at(AppAddress next, LegacyRevision above, String by) {
+        return new AppLabels(name, title, above.set(address, next, by));
     }
 
     AppLabels merged(AppLabels other) {

@@ -105,11 +105,11 @@ public record AppRecord(
     }
 
     public AppRecord named(AppNames names, String by) {
-        return with(labels.set(names, by), by);
+        return with(labels.set(names, changes.revisionOf(LABELS), by), by);
     }
 
     public AppRecord at(AppAddress address, String by) {
-        return with(labels.at(address, by), by);
+        return with(labels.at(address, changes.revisionOf(LABELS), by), by);
     }
 
     private AppRecord with(AppLabels next, String by) {
@@ -118,7 +118,7 @@ public record AppRecord(
     }
 
     public AppRecord permitting(Permissions wanted, AccountNames accounts, String by) {
-        return with(rights.set(wanted, accounts, by), by);
+        return with(rights.set(wanted, accounts, changes.revisionOf(RIGHTS), by), by);
     }
 
     private AppRecord with(AppRights next, String by) {
@@ -128,12 +128,13 @@ public record AppRecord(
 
     public AppRecord trusting(boolean wanted, String by) {
         if (wanted == trusted.inForce()) return this;
-        return with(labels, rights, trusted.set(wanted, by), variables, changes.increment(TRUST, by));
+        Right next = changes.revisionOf(TRUST).set(trusted, wanted, by);
+        return with(labels, rights, next, variables, changes.increment(TRUST, by));
     }
 
     /// @param values a variable without a value is removed
     public AppRecord setting(Map<String, Optional<SecretValue>> values, Instant now, String by) {
-        Variables next = variables.with(values, now, by);
+        Variables next = variables.with(values, now, name -> changes.revisionOf(variablePart(name)), by);
         ChangeCounts counts = changes;
         for (String name : values.keySet())
             if (!next.valueOf(name).equals(variables.valueOf(name))) counts = counts.increment(variablePart(name), by);

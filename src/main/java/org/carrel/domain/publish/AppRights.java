@@ -5,6 +5,7 @@ import static org.carrel.domain.Require.require;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.carrel.domain.replication.LegacyRevision;
 import org.carrel.domain.replication.Right;
 import org.carrel.domain.replication.Rights;
 import org.carrel.domain.user.AccountId;
@@ -28,8 +29,8 @@ public record AppRights(Rights owners, Right everybody, Rights viewers, Rights g
                 .collect(Collectors.toSet());
     }
 
-    /// @throws IllegalArgumentException if this would remove the last owner, or list too many users or groups
-    AppRights set(Permissions wanted, AccountNames accounts, String by) {
+    /// @throws IllegalArgumentException if no owner would remain, a removed user is added, or a list is too long
+    AppRights set(Permissions wanted, AccountNames accounts, LegacyRevision above, String by) {
         require(
                 Math.max(
                                 wanted.owners().size(),
@@ -37,28 +38,38 @@ public record AppRights(Rights owners, Right everybody, Rights viewers, Rights g
                         <= Permissions.MOST,
                 "at most " + Permissions.MOST
                         + " entries (owners, users and groups) can be listed; use a group to include more people");
-        Rights nextOwners = set(owners, wanted.owners(), accounts, by);
+        Rights nextOwners = set(owners, wanted.owners(), accounts, above, by);
         require(
                 !namesOf(nextOwners, accounts).isEmpty()
                         || namesOf(owners, accounts).isEmpty(),
                 "an app must have at least one owner");
         return new AppRights(
                 nextOwners,
-                everybody.set(wanted.everybody(), by),
-                set(viewers, wanted.users(), accounts, by),
-                groups.set(wanted.groups(), by));
+                above.set(everybody, wanted.everybody(), by),
+                set(viewers, wanted.users(), accounts, above, by),
+                above.set(groups, wanted.groups(), by));
     }
 
     /// A removed account keeps its entry, because an administrator may still hand its belongings to another user.
-    private static Rights set(Rights rights, Set<UserId> wanted, AccountNames accounts, String by) {
+    private static Rights set(
+            Rights rights, Set<UserId> wanted, AccountNames accounts, LegacyRevision above, String by) {
         Set<String> ids = new HashSet<>(rights.inForce());
         ids.removeIf(id -> accounts.nameOf(new AccountId(id))
                 .filter(name -> !wanted.contains(name))
                 .isPresent());
         Set<UserId> listed = namesOf(rights, accounts);
         for (UserId name : wanted)
-            if (!listed.contains(name)) ids.add(accounts.idOf(name).value());
-        return rights.set(ids, by);
+            if (!listed.contains(name)) ids.add(accountToAdd(name, accounts).value());
+        return above.set(rights, ids, by);
+    }
+
+    /// A removed user's name still leads to the removed account, whose rights go to nobody or to another user.
+    private static AccountId accountToAdd(UserId name, AccountNames accounts) {
+        AccountId account = accounts.idOf(name);
+        require(
+                accounts.nameOf(account).filter(name::equals).isPresent(),
+                "the user " + name + " was removed and cannot be given access; check the user name");
+        return account;
     }
 
     boolean lacksAnyOf(AppRights other) {

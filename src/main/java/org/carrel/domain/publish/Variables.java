@@ -9,9 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.replication.Latest;
+import org.carrel.domain.replication.LegacyRevision;
 import org.carrel.domain.replication.Right;
 
 /// The variables of a published app. All are secret.
@@ -46,8 +48,9 @@ public record Variables(Map<String, Variable> byName) {
             return setting.value().secret().filter(_ -> present.inForce());
         }
 
-        Variable set(Optional<SecretValue> next, Instant now, String by) {
-            return new Variable(setting.set(new Setting(next, now), by), present.set(next.isPresent(), by));
+        Variable set(Optional<SecretValue> next, Instant now, LegacyRevision above, String by) {
+            return new Variable(
+                    above.set(setting, new Setting(next, now), by), above.set(present, next.isPresent(), by));
         }
 
         Variable merged(Variable other) {
@@ -78,14 +81,18 @@ public record Variables(Map<String, Variable> byName) {
     }
 
     /// @param changes a variable without a value is removed
-    Variables with(Map<String, Optional<SecretValue>> changes, Instant now, String by) {
+    Variables with(
+            Map<String, Optional<SecretValue>> changes,
+            Instant now,
+            Function<String, LegacyRevision> above,
+            String by) {
         Map<String, Variable> next = new HashMap<>(byName);
         changes.forEach((name, value) -> {
             require(
                     value.isEmpty() || !OURS.matcher(name).matches(),
                     "the variable " + name + " is set by Carrel; choose another name");
             if (!value.equals(valueOf(name)))
-                next.put(name, next.getOrDefault(name, Variable.UNSET).set(value, now, by));
+                next.put(name, next.getOrDefault(name, Variable.UNSET).set(value, now, above.apply(name), by));
         });
         Variables changed = new Variables(next);
         // A merge can exceed the limits, and removing variables must still work then.

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /// Counts the changes to each part of a record. A count grows with every change and with every merge that brings in a
-/// change, so it can stand in for the time stamps that earlier versions compare. Only `org.carrel.legacy` reads it.
+/// change, so it can stand in for the time stamps that earlier versions compare.
 /// @param parts for each part, the number of changes that each writer has made
 public record ChangeCounts(Map<String, Map<String, Long>> parts) {
     public static final ChangeCounts NONE = new ChangeCounts(Map.of());
@@ -18,6 +18,11 @@ public record ChangeCounts(Map<String, Map<String, Long>> parts) {
 
     public long of(String part) {
         return writersOf(part).values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /// The highest stamp that this node has sent to an earlier version, or has received from one.
+    public LegacyRevision revisionOf(String part) {
+        return new LegacyRevision(of(part));
     }
 
     public ChangeCounts increment(String part, String by) {

@@ -3,6 +3,7 @@ package org.carrel.domain.publish;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +20,11 @@ import org.carrel.domain.publish.Deployment.State;
 import org.carrel.domain.user.UserId;
 import org.carrel.port.Accounts;
 import org.carrel.publish.ListedAccounts;
+import org.carrel.support.AuthNode;
 import org.carrel.support.MergeLaws;
+import org.carrel.support.TestClock;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class PublishedAppTest {
     private static final Instant NOW = Instant.parse("2026-11-22T10:00:00Z");
@@ -96,6 +100,28 @@ class PublishedAppTest {
         assertThat(merged.permissions()).isEqualTo(Permissions.onlyOf(BEN));
         assertThat(merged.trusted()).isFalse();
         assertThat(merged.variables().values()).isEmpty();
+    }
+
+    @Test
+    void a_removed_user_cannot_be_added_even_after_a_hand_over(@TempDir Path directory) throws Exception {
+        UserId ada = new UserId("ada");
+        AuthNode node = new AuthNode(directory, new TestClock());
+        for (UserId name : List.of(ada, BEN)) node.users.add(name, Optional.of(AuthNode.hash("x")), Set.of());
+        AccountNames accounts = new ListedAccounts(node.register);
+        Permissions asViewer = new Permissions(Set.of(BEN), false, Set.of(ada), Set.of());
+        Permissions asOwner = new Permissions(Set.of(BEN, ada), false, Set.of(), Set.of());
+        Runnable assertRefused = () -> assertThat(List.of(asViewer, asOwner))
+                .allSatisfy(wanted -> assertThatThrownBy(() -> NEW.permitting(wanted, accounts, "a"))
+                        .hasMessageContaining("the user ada was removed"));
+
+        node.users.remove(ada);
+        assertRefused.run();
+        assertThat(node.users.handOver(ada, BEN)).isEmpty();
+        assertRefused.run();
+
+        node.users.add(ada, Optional.of(AuthNode.hash("y")), Set.of());
+        assertThat(NEW.permitting(asViewer, accounts, "a").view(accounts).permissions())
+                .isEqualTo(asViewer);
     }
 
     @Test
