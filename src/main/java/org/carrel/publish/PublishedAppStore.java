@@ -36,6 +36,7 @@ public final class PublishedAppStore implements Troubles {
     public static final RecordType<AppRecord> TYPE = RecordType.of(
                     "published-apps", AppRecord.class, AppRecord::merged, MAX_RECORDS)
             .readBy(NodeGroup.ALL_NODES)
+            .pruning()
             .validIf((guid, app) -> app.guid().equals(guid));
 
     private final ReplicatedMap<AppRecord> records;

@@ -19,6 +19,8 @@ import java.util.function.UnaryOperator;
 /// @param keepUntil    after this time, each node drops the record. Leave a margin for differences between clocks.
 /// @param isValid      checks the key and the record before it is merged, for example a signature
 /// @param failOnDamage whether a damaged line on disk prevents the start; otherwise the line is skipped and reported
+/// @param prunes       whether `merge` drops old entries, so that a node can drop one that it needs later. A record
+///                     is then sent again when another node turns out to lack a part of it.
 public record RecordType<V>(
         String name,
         Class<V> json,
@@ -29,7 +31,8 @@ public record RecordType<V>(
         UnaryOperator<V> forAgents,
         Function<V, Instant> keepUntil,
         BiPredicate<String, V> isValid,
-        boolean failOnDamage) {
+        boolean failOnDamage,
+        boolean prunes) {
 
     public static <V> RecordType<V> of(String name, Class<V> json, BinaryOperator<V> merge, int maxRecords) {
         return new RecordType<>(
@@ -42,17 +45,18 @@ public record RecordType<V>(
                 UnaryOperator.identity(),
                 _ -> Instant.MAX,
                 (_, _) -> true,
+                false,
                 false);
     }
 
     public RecordType<V> writtenBy(NodeGroup nodes) {
         return new RecordType<>(
-                name, json, merge, maxRecords, nodes, readers, forAgents, keepUntil, isValid, failOnDamage);
+                name, json, merge, maxRecords, nodes, readers, forAgents, keepUntil, isValid, failOnDamage, prunes);
     }
 
     public RecordType<V> readBy(NodeGroup nodes) {
         return new RecordType<>(
-                name, json, merge, maxRecords, writers, nodes, forAgents, keepUntil, isValid, failOnDamage);
+                name, json, merge, maxRecords, writers, nodes, forAgents, keepUntil, isValid, failOnDamage, prunes);
     }
 
     /// All nodes read the records, but agents receive only what the function leaves.
@@ -67,19 +71,27 @@ public record RecordType<V>(
                 withoutSecrets,
                 keepUntil,
                 isValid,
-                failOnDamage);
+                failOnDamage,
+                prunes);
     }
 
     public RecordType<V> keptUntil(Function<V, Instant> end) {
-        return new RecordType<>(name, json, merge, maxRecords, writers, readers, forAgents, end, isValid, failOnDamage);
+        return new RecordType<>(
+                name, json, merge, maxRecords, writers, readers, forAgents, end, isValid, failOnDamage, prunes);
     }
 
     public RecordType<V> validIf(BiPredicate<String, V> check) {
         return new RecordType<>(
-                name, json, merge, maxRecords, writers, readers, forAgents, keepUntil, check, failOnDamage);
+                name, json, merge, maxRecords, writers, readers, forAgents, keepUntil, check, failOnDamage, prunes);
     }
 
     public RecordType<V> failingOnDamage() {
-        return new RecordType<>(name, json, merge, maxRecords, writers, readers, forAgents, keepUntil, isValid, true);
+        return new RecordType<>(
+                name, json, merge, maxRecords, writers, readers, forAgents, keepUntil, isValid, true, prunes);
+    }
+
+    public RecordType<V> pruning() {
+        return new RecordType<>(
+                name, json, merge, maxRecords, writers, readers, forAgents, keepUntil, isValid, failOnDamage, true);
     }
 }

@@ -219,6 +219,13 @@ public final class ReplicatedMap<V> {
                 // The parser's message is left out because it may quote a secret.
                 log.warn("ignored an unreadable record from another node type={}", type.name());
             }
+        if (type.prunes()) received.forEach(this::resendIfSenderIsBehind);
         merge(received);
+    }
+
+    private synchronized void resendIfSenderIsBehind(String key, V received) {
+        V known = records.get(key);
+        if (known != null && !type.merge().apply(received, known).equals(received))
+            store.log().changed(type.name(), key);
     }
 }

@@ -113,6 +113,8 @@ public record VersionHistory(List<AppVersion> versions, List<Deployment> deploym
         return new VersionHistory(oldestFirst.reversed(), deployments);
     }
 
+    /// A node can drop an entry that it needs later, for example when a newer deployment is abandoned. The store
+    /// then sends the entry again from a node that still has it.
     private static VersionHistory pruned(List<AppVersion> versions, List<Deployment> deployments) {
         List<Deployment> activations = lastActivations(deployments);
         List<Deployment> kept = deployments.stream()
