@@ -20,10 +20,10 @@ scenario_upgrades() { junit UpgradePagesTest,HotRestartTest "pages=$(size 50 2)"
 # Upgrade each of three nodes five times while their sessions are in use.
 scenario_rolling_upgrade() { junit RollingUpgradeTest nodes=3 "rounds=$(size 5 1)"; }
 
-# Upgrade three nodes from the last release under open pages.
-scenario_upgrade_from_release() { need_release "$LAST_RELEASE" && junit ClusterInUseTest "from=$older"; }
+# Upgrade three nodes from the last release under open pages, and revoke rights while versions are mixed.
+scenario_upgrade_from_release() { need_release "$LAST_RELEASE" && junit ClusterInUseTest,MixedVersionsTest "from=$older"; }
 
-# Upgrade one node from the last release, roll it back, and upgrade it again.
+# Let an upgrade from the last release fail, repeat it, and check that going back is refused.
 scenario_downgrade() { need_release "$LAST_RELEASE" && junit BackAndForthTest "from=$older"; }
 
 # Reload, restart and kill the service on a booted Linux, with and without PAM sessions.

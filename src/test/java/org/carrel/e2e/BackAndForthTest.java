@@ -3,49 +3,177 @@ package org.carrel.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.carrel.api.Json;
+import org.carrel.e2e.RunningCarrel.Said;
 import org.carrel.support.Needs;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 
-/// The scenario `downgrade`: one node is upgraded from an older version, rolled back, and upgraded again. The
-/// parameter `from` is a built checkout of the older version. The parameter `back` selects another checkout to roll
-/// back to.
+/// The scenario `downgrade`: on one node, an upgrade from an older version fails, a second upgrade succeeds, and the
+/// older version is then refused (ADR 59). The parameter `from` is a built checkout of the older version.
 @LongScenario("downgrade")
 @Needs({Needs.Thing.ROOT, Needs.Thing.PERL})
 class BackAndForthTest {
+    private static final List<String> OLDER = List.of(System.getProperty("carrel.from") + "/carrel");
+    /// A running node writes these all the time, and a start that fails may write to them too.
+    private static final String VOLATILE = "(agent|audit|ledger|session-logs)/.*";
+
     private final List<JsonNode> sessions = new ArrayList<>();
+    /// The tokens of the users who are still allowed in, by name.
+    private final Map<String, String> validTokens = new HashMap<>();
+
+    private final List<String> tokensOfRemovedUsers = new ArrayList<>();
+    private RunningCarrel carrel;
+    private SimpleHttp http;
 
     @Test
-    void sessions_tokens_and_files_of_each_version_go_on_in_the_next() throws Exception {
-        String from = System.getProperty("carrel.from");
-        String settings = "apps:\n  desk: " + StubApp.settings("files: true, ");
-        try (RunningCarrel carrel = RunningCarrel.prepared(settings)) {
-            carrel.program = List.of(from + "/carrel");
+    void a_failed_upgrade_changes_nothing_and_a_successful_upgrade_cannot_be_undone() throws Exception {
+        try (RunningCarrel node = RunningCarrel.prepared("apps:\n  desk: " + StubApp.settings("files: true, "));
+                SimpleHttp client = new SimpleHttp(node.portal())) {
+            carrel = node;
+            http = client;
+            carrel.program = OLDER;
             carrel.startAgain();
-            allGoOnBesideANewOne(carrel);
+            for (String name : List.of("kim", "lea", "max")) addUser(name);
+            PublishClient publisher = PublishClient.of(carrel, "admin");
+            String app = publisher.create("report");
+            publisher.publish(app, Map.of("manifest.json", PublishClient.manifest("static"), "index.html", "text"));
+            everythingContinues();
             Path thesis = Files.writeString(carrel.state().resolve("n/homes/ada/thesis"), "chapter 1");
 
+            upgradeFailsAfterItHasImportedTheState();
+            // The second upgrade must not use what the first one imported.
+            removeUser("kim");
+            everythingContinues();
+
             carrel.upgrade();
-            allGoOnBesideANewOne(carrel);
-            carrel.goOverTo(List.of(System.getProperty("carrel.back", from) + "/carrel"));
-            allGoOnBesideANewOne(carrel);
-            carrel.upgrade();
-            allGoOnBesideANewOne(carrel);
+            removeUser("lea");
+            everythingContinues();
+
+            olderVersionCannotTakeOver();
+            everythingContinues();
+
+            olderVersionCannotStart();
+            everythingContinues();
             assertThat(thesis).hasContent("chapter 1");
+            assertThat(publisher.started(app).get("version").asInt()).isOne();
         }
     }
 
-    /// By the token that the first version made.
-    private void allGoOnBesideANewOne(RunningCarrel carrel) throws Exception {
+    /// The port of the Maat API is opened late in a start, after all stored data has been read.
+    private void upgradeFailsAfterItHasImportedTheState() throws Exception {
+        Path file = carrel.state().resolve("carrel.yaml");
+        String settings = Files.readString(file);
+        Map<String, String> before = storedFiles();
+        try (ServerSocket occupied = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Files.writeString(
+                    file, settings + "faces: {maat: {listen: \"127.0.0.1:%d\"}}\n".formatted(occupied.getLocalPort()));
+            Said failed = printed("the failed upgrade", carrel.tryUpgrade());
+            assertThat(failed.status()).isNotZero();
+            assertThat(failed.said()).contains("taking over", Integer.toString(occupied.getLocalPort()));
+        } finally {
+            Files.writeString(file, settings);
+        }
+        assertThat(carrel.health()).isEqualTo(200);
+        assertThat(ProcessHandle.of(carrel.pid())).isPresent();
+        assertThat(storedFiles()).containsAllEntriesOf(before);
+    }
+
+    private void olderVersionCannotTakeOver() throws Exception {
+        Map<String, String> before = storedFiles();
+        Said refused = printed("the older version's upgrade", carrel.tryUpgradeTo(OLDER));
+        assertThat(refused.status()).isNotZero();
+        assertThat(refused.said()).contains("Nothing was changed");
+        assertThat(ProcessHandle.of(carrel.pid())).isPresent();
+        assertThat(storedFiles()).isEqualTo(before);
+    }
+
+    private void olderVersionCannotStart() throws Exception {
+        carrel.stop();
+        Map<String, String> before = storedFiles();
+        int earlierOutput = carrel.outputText().length();
+        Process older = carrel.spawn();
+        try {
+            assertThat(older.waitFor(2, TimeUnit.MINUTES))
+                    .as("the older version exits")
+                    .isTrue();
+        } finally {
+            older.destroyForcibly();
+        }
+        Said refused = printed(
+                "the older version's start",
+                new Said(older.exitValue(), carrel.outputText().substring(earlierOutput)));
+        Map<String, String> after = storedFiles();
+        carrel.program = List.of();
+        carrel.startAgain();
+        assertThat(refused.status()).isNotZero();
+        assertThat(refused.said()).contains("auth/");
+        assertThat(after).isEqualTo(before);
+    }
+
+    /// Also starts one more session, with the token that the older version created.
+    private void everythingContinues() throws Exception {
         sessions.add(carrel.start("ada", "desk", "s" + sessions.size()));
         for (JsonNode session : sessions) {
             String id = session.get("id").asText();
             assertThat(carrel.awaitState("ada", id, "ready").get("pid")).isEqualTo(session.get("pid"));
             assertThat(carrel.raw("ada", id, "GET", "/", "")).isEqualTo("ok");
         }
+        for (String token : validTokens.values()) assertThat(statusWith(token)).isEqualTo(200);
+        for (String token : tokensOfRemovedUsers) assertThat(statusWith(token)).isEqualTo(401);
+    }
+
+    private int statusWith(String token) throws Exception {
+        return http.send("GET", "/api/v1/me", SimpleHttp.bearer(token), "").statusCode();
+    }
+
+    private void addUser(String name) throws Exception {
+        asAdministrator("POST", "", Json.text(Map.of("user", name, "password", RunningCarrel.PASSWORD)));
+        validTokens.put(name, carrel.token(name));
+    }
+
+    private void removeUser(String name) throws Exception {
+        asAdministrator("DELETE", "/" + name, "");
+        tokensOfRemovedUsers.add(validTokens.remove(name));
+    }
+
+    private void asAdministrator(String method, String path, String body) throws Exception {
+        HttpResponse<String> response =
+                http.send(method, "/api/v1/users" + path, SimpleHttp.basic("admin", RunningCarrel.PASSWORD), body);
+        assertThat(response.statusCode()).as(response.body()).isBetween(200, 204);
+    }
+
+    /// The contents of the files in the state directory, by their relative paths.
+    private Map<String, String> storedFiles() throws IOException {
+        Path state = carrel.state().resolve("n");
+        Map<String, String> files = new TreeMap<>();
+        try (Stream<Path> all = Files.walk(state)) {
+            for (Path file : all.toList()) {
+                String name = state.relativize(file).toString();
+                if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && !name.matches(VOLATILE))
+                    files.put(name, Files.readString(file, StandardCharsets.ISO_8859_1));
+            }
+        }
+        return files;
+    }
+
+    private static Said printed(String what, Said result) {
+        System.out.printf("---- %s exited with status %d:%n%s", what, result.status(), result.said());
+        return result;
     }
 }

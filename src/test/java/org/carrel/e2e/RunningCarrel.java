@@ -65,7 +65,7 @@ public final class RunningCarrel implements AutoCloseable {
     /// of the program, beside this process's own
     public final Map<String, String> environment = new HashMap<>();
     /// what it is started with, before its own words; empty: as the script does it
-    List<String> program = List.of();
+    public List<String> program = List.of();
     /// words before it and before its upgrade, which lead into its network
     List<String> within = List.of();
 
@@ -208,7 +208,7 @@ public final class RunningCarrel implements AutoCloseable {
 
     /// Another program takes the place of this one, as `carrel upgrade` does it.
     /// @return what the command said; its last line names the new program
-    String upgrade() throws Exception {
+    public String upgrade() throws Exception {
         Said done = tryUpgrade();
         if (done.status() != 0) throw new AssertionError("not upgraded: " + done.said() + outputText());
         isNow(done.said());
@@ -226,15 +226,17 @@ public final class RunningCarrel implements AutoCloseable {
     public record Said(int status, String said) {}
 
     Said tryUpgrade() throws Exception {
-        Process command = startUpgrade();
-        String said = new String(command.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Said(command.waitFor(), said);
+        return resultOf(startUpgrade());
     }
 
     /// @param version how another version of the program is called
-    void goOverTo(List<String> version) throws Exception {
-        Process command = startUpgrade(version);
-        isNow(new String(command.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+    Said tryUpgradeTo(List<String> version) throws Exception {
+        return resultOf(startUpgrade(version));
+    }
+
+    private static Said resultOf(Process command) throws Exception {
+        String said = new String(command.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new Said(command.waitFor(), said);
     }
 
     Process startUpgrade() throws IOException {

@@ -1,5 +1,7 @@
 package org.carrel.e2e.faults;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -15,6 +17,7 @@ import org.carrel.e2e.PublishClient;
 import org.carrel.e2e.SimpleHttp;
 import org.carrel.e2e.ThreeMachines;
 import org.carrel.e2e.faults.Gateway.Refused;
+import org.carrel.e2e.faults.Gateway.Response;
 import org.carrel.e2e.faults.Model.App;
 
 /// What users and administrators do. An action changes the model only after the cluster has acknowledged it.
@@ -43,9 +46,6 @@ final class Actions {
         }
     }
 
-    /// Few names, so that newcomers often get the name of a removed user.
-    static final List<String> NAMES = List.of("kim", "lea", "max", "noa", "oli");
-
     private static final int MAX_APPS = 4;
 
     /// How often each kind of action was acknowledged.
@@ -53,13 +53,16 @@ final class Actions {
 
     private final Model model;
     private final Random random;
+    private final List<String> names;
     private final List<Kind> lottery = new ArrayList<>();
     private int serial;
 
     /// The model has nothing that the action could be applied to.
     private static final class NotApplicable extends Exception {}
 
-    Actions(Model model, Random random) {
+    /// @param names the names that random actions give to new users
+    Actions(Model model, Random random, List<String> names) {
+        this.names = names;
         this.model = model;
         this.random = random;
         for (Kind kind : Kind.values()) for (int i = 0; i < kind.weight; i++) lottery.add(kind);
@@ -85,7 +88,7 @@ final class Actions {
     /// @return the line for the action log
     private String attempt(Kind kind, Gateway at) throws Exception {
         return switch (kind) {
-            case ADD_USER -> addUser(at);
+            case ADD_USER -> addUser(at, freeName(at));
             case REMOVE_USER -> removeUser(at, pick(model.accountsAt(at)));
             case DISABLE -> setEnabled(at, activeUser(at), false);
             case ENABLE -> setEnabled(at, pick(model.accountsAt(at), it -> !it.enabled.isGrantedAt(at)), true);
@@ -95,20 +98,30 @@ final class Actions {
             case REVOKE_TOKEN -> revokeToken(at, userWithToken(at));
             case SIGN_IN -> signIn(at, userWithKnownPassword(at));
             case SIGN_OUT -> signOut(at, pick(model.accountsAt(at)));
-            case PUBLISH -> publish(at, userWithToken(at));
-            case CHANGE_AUDIENCE -> changeAudience(at, pick(model.appsAt(at)));
+            case PUBLISH -> {
+                if (model.appsAt(at).size() >= MAX_APPS) throw new NotApplicable();
+                yield publish(at, userWithToken(at));
+            }
+            case CHANGE_AUDIENCE -> {
+                App app = pick(model.appsAt(at));
+                yield changeAudience(at, app, pick(model.accountsAt(at), it -> it != app.owner()));
+            }
             case DELETE_APP -> deleteApp(at, pick(model.appsAt(at)));
             case WRITE_FILE -> writeFile(at, userWithToken(at));
             case MOVE_HOME -> moveHome(at, pick(model.accountsAt(at), it -> !it.files.isEmpty()));
         };
     }
 
-    /// Does not add a name that the other side of a partition has just added, because one of the users would be
+    /// Avoids a name that the other side of a partition has just added, because one of the users would be
     /// renamed.
-    private String addUser(Gateway at) throws Exception {
+    private String freeName(Gateway at) throws NotApplicable {
         Set<String> taken = new HashSet<>();
         for (Account it : model.accounts) if (it.exists.isGrantedAt(at) || it.exists.isGranted()) taken.add(it.name);
-        Account user = new Account(pick(NAMES, name -> !taken.contains(name)), ++serial, newPassword(), at);
+        return pick(names, name -> !taken.contains(name));
+    }
+
+    String addUser(Gateway at, String name) throws Exception {
+        Account user = new Account(name, ++serial, newPassword(), at);
         Map<String, ?> body = Map.of("user", user.name, "password", user.password, "groups", List.of("publishers"));
         at.withAdminPassword("POST", "users", body).require();
         model.accounts.add(user);
@@ -117,62 +130,60 @@ final class Actions {
         return createToken(at, user);
     }
 
-    private String removeUser(Gateway at, Account user) throws Exception {
-        at.withAdminPassword("DELETE", "users/" + user.name, Map.of()).require();
+    String removeUser(Gateway at, Account user) throws Exception {
+        requireRevoked(at.withAdminPassword("DELETE", "users/" + user.name, Map.of()));
         user.exists.set(at, false);
         return "removed " + user;
     }
 
-    private String setEnabled(Gateway at, Account user, boolean enabled) throws Exception {
-        change(at, user, enabled ? "enable" : "disable", Map.of());
+    String setEnabled(Gateway at, Account user, boolean enabled) throws Exception {
+        require(change(at, user, enabled ? "enable" : "disable", Map.of()), enabled);
         user.enabled.set(at, enabled);
         user.mayBeSignedOut = true;
         return (enabled ? "enabled " : "disabled ") + user;
     }
 
-    private String changeGroups(Gateway at, Account user) throws Exception {
+    String changeGroups(Gateway at, Account user) throws Exception {
         boolean admin = !user.admin.isGrantedAt(at);
-        change(at, user, "groups", Map.of(admin ? "add" : "remove", List.of("admin")));
+        require(change(at, user, "groups", Map.of(admin ? "add" : "remove", List.of("admin"))), admin);
         user.admin.set(at, admin);
         return (admin ? "promoted " : "demoted ") + user;
     }
 
-    private String setPassword(Gateway at, Account user) throws Exception {
+    String setPassword(Gateway at, Account user) throws Exception {
         String password = newPassword();
-        change(at, user, "password", Map.of("password", password));
+        change(at, user, "password", Map.of("password", password)).require();
         user.password = password;
         user.hasNewPassword = true;
         user.signOutAt(at);
         return "set the password of " + user;
     }
 
-    private String createToken(Gateway at, Account user) throws Exception {
+    String createToken(Gateway at, Account user) throws Exception {
         String token = at.createToken(user);
         user.tokens.put(token, Right.grantedAt(at));
         return "created the token " + idOf(token) + " of " + user;
     }
 
-    private String revokeToken(Gateway at, Account user) throws Exception {
+    String revokeToken(Gateway at, Account user) throws Exception {
         String token = user.tokenAt(at).orElseThrow();
-        at.send(SimpleHttp.bearer(token), "DELETE", "tokens/" + idOf(token), Map.of())
-                .require();
+        requireRevoked(at.send(SimpleHttp.bearer(token), "DELETE", "tokens/" + idOf(token), Map.of()));
         user.tokens.get(token).set(at, false);
         return "revoked the token " + idOf(token) + " of " + user;
     }
 
-    private String signIn(Gateway at, Account user) throws Exception {
+    String signIn(Gateway at, Account user) throws Exception {
         user.browsers.put(at.signIn(user), Right.grantedAt(at));
         return "signed in " + user;
     }
 
-    private String signOut(Gateway at, Account user) throws Exception {
-        change(at, user, "sign-out", Map.of());
+    String signOut(Gateway at, Account user) throws Exception {
+        requireRevoked(change(at, user, "sign-out", Map.of()));
         user.signOutAt(at);
         return "signed out " + user;
     }
 
-    private String publish(Gateway at, Account user) throws Exception {
-        if (model.appsAt(at).size() >= MAX_APPS) throw new NotApplicable();
+    String publish(Gateway at, Account user) throws Exception {
         String token = user.tokenAt(at).orElseThrow();
         var app = at.send(SimpleHttp.bearer(token), "POST", "published", Map.of("name", "report" + ++serial))
                 .require()
@@ -189,34 +200,34 @@ final class Actions {
         return "published " + app.get("app").asText() + " as " + user;
     }
 
-    private String changeAudience(Gateway at, App app) throws Exception {
-        Account user = pick(model.accountsAt(at), it -> it != app.owner());
+    String changeAudience(Gateway at, App app, Account user) throws Exception {
         boolean granted = !app.viewer(user).isGrantedAt(at);
         List<String> viewers = model.accountsAt(at).stream()
                 .filter(it -> it == user ? granted : app.viewer(it).isGrantedAt(at))
                 .map(it -> it.name)
                 .toList();
-        at.withAdminPassword("POST", "published/" + app.guid() + "/permissions", Map.of("users", viewers))
-                .require();
+        var response =
+                at.withAdminPassword("POST", "published/" + app.guid() + "/permissions", Map.of("users", viewers));
+        require(response, granted);
         app.viewer(user).set(at, granted);
         return (granted ? "opened " : "closed ") + app.id() + " to " + user;
     }
 
-    private String deleteApp(Gateway at, App app) throws Exception {
-        at.withAdminPassword("DELETE", "published/" + app.guid(), Map.of()).require();
+    String deleteApp(Gateway at, App app) throws Exception {
+        requireRevoked(at.withAdminPassword("DELETE", "published/" + app.guid(), Map.of()));
         app.exists().set(at, false);
         return "deleted " + app.id();
     }
 
     /// If the home's node does not respond, the user continues with the replica. Some sessions are left running.
-    private String writeFile(Gateway at, Account user) throws Exception {
+    String writeFile(Gateway at, Account user) throws Exception {
         String token = user.tokenAt(at).orElseThrow();
         if (at.get(token, "homes/" + user.name).require().json().has("silentSince")) {
             var restored = at.send(SimpleHttp.bearer(token), "POST", "homes/" + user.name + "/restore", Map.of());
             Log.line("%s: restoring the home of %s: %d %s", at, user, restored.status(), restored.body());
         }
-        NotesSession session = NotesSession.open(at, token);
-        String file = NotesSession.FILE_PREFIX + user.name + "-" + ++serial;
+        AppSession session = AppSession.open(at, token);
+        String file = AppSession.FILE_PREFIX + user.name + "-" + ++serial;
         user.attemptedFiles.add(file);
         session.write(file);
         user.files.add(file);
@@ -227,7 +238,7 @@ final class Actions {
     }
 
     /// Does not wait for the move, so that faults and other actions can interrupt it.
-    private String moveHome(Gateway at, Account user) throws Exception {
+    String moveHome(Gateway at, Account user) throws Exception {
         String path = "homes/" + user.name;
         String from =
                 at.get(at.adminToken(), path).require().json().path("node").asText();
@@ -236,8 +247,18 @@ final class Actions {
         return "started to move the home of %s from %s to %s".formatted(user, from, to);
     }
 
-    private static void change(Gateway at, Account user, String what, Map<String, ?> body) throws Exception {
-        at.withAdminPassword("POST", "users/" + user.name + "/" + what, body).require();
+    private static Response change(Gateway at, Account user, String what, Map<String, ?> body) throws Exception {
+        return at.withAdminPassword("POST", "users/" + user.name + "/" + what, body);
+    }
+
+    private static void require(Response response, boolean grants) throws Refused {
+        if (grants) response.require();
+        else requireRevoked(response);
+    }
+
+    /// No fault is an excuse for refusing a revocation.
+    private static void requireRevoked(Response response) {
+        assertThat(response.isOk()).as("a revocation is accepted: %s", response).isTrue();
     }
 
     private Account activeUser(Gateway at) throws NotApplicable {

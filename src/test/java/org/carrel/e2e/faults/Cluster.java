@@ -41,14 +41,16 @@ final class Cluster implements AutoCloseable {
         Files.setPosixFilePermissions(passphrase, PosixFilePermissions.fromString("rw-------"));
     }
 
-    void start() throws Exception {
+    /// @param program the command of another version, or an empty list for this version
+    void start(List<String> program) throws Exception {
         for (int number : NUMBERS) {
             Path state = machines.node(number).state();
+            machines.node(number).program = program;
             disks.add(newDisk(number));
             Files.createSymbolicLink(state.resolve("n"), disks.getLast().at());
             Files.writeString(
                     state.resolve("carrel.yaml"),
-                    "  notes: " + NotesSession.appSettings() + "\nhomes: {replicas: {every: 5s}}\n",
+                    "  notes: " + AppSession.appSettings() + "\nhomes: {replicas: {every: 5s}}\n",
                     StandardOpenOption.APPEND);
         }
         machines.start();
@@ -143,7 +145,7 @@ final class Cluster implements AutoCloseable {
     /// Uses find(1), which continues when a running node renames or deletes a directory.
     List<String> pathsOn(Gateway node) throws IOException {
         String homes = diskOf(node).at().resolve("homes").toString();
-        Process find = new ProcessBuilder("find", homes, "-name", NotesSession.FILE_PREFIX + "*", "-size", "+0")
+        Process find = new ProcessBuilder("find", homes, "-name", AppSession.FILE_PREFIX + "*", "-size", "+0")
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         try (var output = find.inputReader()) {

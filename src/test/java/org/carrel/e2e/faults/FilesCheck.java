@@ -33,8 +33,7 @@ record FilesCheck(Cluster cluster, Model model) {
         if (account.validToken().isEmpty()) account.tokens.put(gateway.createToken(account), new Right(true));
         Set<String> missing = new TreeSet<>(account.files);
         try {
-            NotesSession session =
-                    NotesSession.open(gateway, account.validToken().orElseThrow());
+            AppSession session = AppSession.open(gateway, account.validToken().orElseThrow());
             Set<String> found = session.files();
             session.stop();
             requireOnlyOwnFiles(account, found);

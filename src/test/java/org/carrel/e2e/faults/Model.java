@@ -27,6 +27,10 @@ final class Model {
         return accounts.stream().filter(it -> it.exists.isGrantedAt(gateway)).toList();
     }
 
+    List<String> names() {
+        return accounts.stream().map(it -> it.name).distinct().toList();
+    }
+
     List<Account> activeAccounts() {
         return accounts.stream().filter(Account::isActive).toList();
     }

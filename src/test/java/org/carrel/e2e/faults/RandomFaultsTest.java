@@ -1,7 +1,5 @@
 package org.carrel.e2e.faults;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -9,11 +7,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.carrel.e2e.faults.Actions.Kind;
-import org.carrel.e2e.faults.Gateway.Refused;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.carrel.support.tier.LongScenario;
@@ -30,14 +26,17 @@ import org.junit.jupiter.api.io.TempDir;
 @LongScenario("random-faults")
 @Needs({Thing.NAMESPACES, Thing.IPTABLES, Thing.FAKETIME, Thing.PERL, Thing.RSYNC})
 class RandomFaultsTest {
+    /// Few names, so that newcomers often get the name of a removed user.
+    private static final List<String> NAMES = List.of("kim", "lea", "max", "noa", "oli");
+
     private static final int ACTIONS_PER_FAULT = 16;
-    private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);
 
     private final long seed = Long.getLong("carrel.seed", System.currentTimeMillis());
     private final Random random = new Random(seed);
     private final Model model = new Model();
-    private final Actions actions = new Actions(model, random);
+    private final Actions actions = new Actions(model, random, NAMES);
     private Cluster cluster;
+    private Checks checks;
 
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
@@ -45,7 +44,8 @@ class RandomFaultsTest {
         Log.line("seed=%d", seed);
         try (Cluster opened = new Cluster(directory)) {
             cluster = opened;
-            cluster.start();
+            checks = new Checks(cluster, model, random);
+            cluster.start(List.of());
             Instant end = Instant.now().plus(Duration.ofMinutes(Integer.getInteger("carrel.minutes")));
             populate();
             int rounds = 0;
@@ -77,13 +77,13 @@ class RandomFaultsTest {
     private void populate() throws Exception {
         Gateway gateway = anyGateway();
         for (Kind kind : List.of(Kind.ADD_USER, Kind.WRITE_FILE, Kind.PUBLISH, Kind.CHANGE_AUDIENCE))
-            await(() -> {
+            checks.await(() -> {
                 actions.perform(kind, gateway);
                 return actions.acknowledged.getOrDefault(kind, 0) < 3
                         ? List.of("the healthy cluster refuses " + kind)
                         : List.of();
             });
-        check();
+        checks.everything();
     }
 
     private void round(int number, Fault fault) throws Exception {
@@ -96,56 +96,15 @@ class RandomFaultsTest {
         for (int i = 0; i < ACTIONS_PER_FAULT; i++) actions.performAny(sides.get(random.nextInt(sides.size())));
         fault.repair(cluster, victim);
         Log.line("the fault is repaired");
-        check();
-    }
-
-    private void check() throws Exception {
-        RightsCheck rights = new RightsCheck(cluster, model);
-        await(rights::disagreements);
-        rights.adoptContestedResults();
-        await(rights::wrongRights);
-        model.settle();
-
-        FilesCheck files = new FilesCheck(cluster, model);
-        await(files::runningSessions);
-        for (Account account : model.activeAccounts()) {
-            Gateway gateway = anyGateway();
-            await(() -> files.missingFiles(gateway, account));
-        }
-        await(rights::disagreements);
-        Log.line(
-                "checked %d accounts, %d apps and %d files",
-                model.accounts.size(), model.apps.size(), model.fileCount());
+        checks.everything();
     }
 
     /// Enables all users first, because the files of a disabled user cannot be checked through a session.
     private void finalCheck() throws Exception {
         Gateway gateway = anyGateway();
-        await(() -> actions.perform(Kind.ENABLE, gateway) ? List.of("a user cannot be enabled") : List.of());
-        check();
-        await(new FilesCheck(cluster, model)::filesWithoutCopy);
-    }
-
-    /// Repeats a check until it finds no violation. The nodes need some time to catch up after a repair.
-    private void await(Callable<List<String>> check) throws Exception {
-        Instant deadline = Instant.now().plus(RECOVERY_TIMEOUT);
-        List<String> violations = violationsOf(check);
-        for (long pause = 100; !violations.isEmpty() && Instant.now().isBefore(deadline); pause *= 2) {
-            Thread.sleep(pause = Math.min(pause, 3_000));
-            violations = violationsOf(check);
-        }
-        if (!violations.isEmpty())
-            for (Gateway gateway : cluster.gateways)
-                Log.line("%s: homes=%s problems=%s", gateway, gateway.list("homes"), gateway.list("troubles"));
-        assertThat(violations).as("violations with seed=%d", seed).isEmpty();
-    }
-
-    private static List<String> violationsOf(Callable<List<String>> check) throws Exception {
-        try {
-            return check.call();
-        } catch (Refused refused) {
-            return List.of("a request was refused: " + refused.getMessage());
-        }
+        checks.await(() -> actions.perform(Kind.ENABLE, gateway) ? List.of("a user cannot be enabled") : List.of());
+        checks.everything();
+        checks.replicas();
     }
 
     private Gateway anyGateway() {

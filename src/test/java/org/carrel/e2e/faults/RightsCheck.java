@@ -54,7 +54,7 @@ record RightsCheck(Cluster cluster, Model model) {
         List<String> violations = new ArrayList<>();
         for (Gateway gateway : cluster.gateways) {
             Comparison comparison = new Comparison(gateway, violations);
-            for (String name : Actions.NAMES) checkListing(comparison, name);
+            for (String name : model.names()) checkListing(comparison, name);
             for (Account account : model.accounts) checkCredentials(comparison, account);
             for (Account account : model.activeAccounts()) checkApps(comparison, account);
         }

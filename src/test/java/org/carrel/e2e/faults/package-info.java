@@ -1,4 +1,6 @@
-/// The long scenario `random-faults`. `RandomFaultsTest` runs it in rounds: a `Fault` strikes the `Cluster`, `Actions`
-/// are performed and recorded in the `Model`, the fault is repaired, and `RightsCheck` and `FilesCheck` compare every
-/// node with the model.
+/// Long scenarios that compare three real nodes with a model. `Actions` are performed on the `Cluster` and recorded in
+/// the `Model`, and `Checks` compares every node with the model.
+///
+/// `RandomFaultsTest` chooses the actions at random while a `Fault` lasts. `MixedVersionsTest` performs them during a
+/// rolling upgrade.
 package org.carrel.e2e.faults;

@@ -11,9 +11,9 @@ import org.carrel.e2e.RawHttp;
 import org.carrel.e2e.SimpleHttp;
 import org.carrel.e2e.faults.Gateway.Refused;
 
-/// A session of the app `notes`, a small web server that writes and lists files in its user's home. Each file
-/// contains its own name.
-record NotesSession(Gateway gateway, String token, String id, String node) {
+/// A user's session, usually of the app `notes`. That app is a small web server that writes and lists files in its
+/// user's home. Each file contains its own name.
+record AppSession(Gateway gateway, String token, String id, String node) {
     static final String FILE_PREFIX = "note-";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -35,13 +35,16 @@ record NotesSession(Gateway gateway, String token, String id, String node) {
                 .formatted(Json.text(List.of("perl", "-MSocket", "-e", SERVER, "{socket}")));
     }
 
-    /// Starts the user's session, or finds the running one.
-    static NotesSession open(Gateway gateway, String token) throws Exception {
-        JsonNode started = gateway.send(
-                        SimpleHttp.bearer(token), "POST", "sessions", Map.of("app", "notes", "elsewhere", true))
+    /// Starts the user's session of `notes`, or finds the running one.
+    static AppSession open(Gateway gateway, String token) throws Exception {
+        return open(gateway, token, Map.of("app", "notes", "elsewhere", true));
+    }
+
+    static AppSession open(Gateway gateway, String token, Map<String, ?> request) throws Exception {
+        JsonNode started = gateway.send(SimpleHttp.bearer(token), "POST", "sessions", request)
                 .require()
                 .json();
-        NotesSession session = new NotesSession(
+        AppSession session = new AppSession(
                 gateway, token, started.get("id").asText(), started.path("node").asText());
         session.await("ready");
         return session;
@@ -62,7 +65,7 @@ record NotesSession(Gateway gateway, String token, String id, String node) {
         await("ended");
     }
 
-    private String request(String method, String path) throws Exception {
+    String request(String method, String path) throws Exception {
         int port = gateway.node().port;
         String host = id + ".localhost:" + port;
         RawHttp response =

@@ -1,0 +1,177 @@
+package org.carrel.e2e.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.carrel.e2e.faults.Model.App;
+import org.carrel.support.Needs;
+import org.carrel.support.Needs.Thing;
+import org.carrel.support.tier.LongScenario;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Part of the scenario `upgrade-from-release`: while three nodes are upgraded one by one, one version grants
+/// rights and the other version revokes them. The parameter `from` is a built checkout of the older version.
+@LongScenario("upgrade-from-release")
+@Needs({Thing.NAMESPACES, Thing.IPTABLES, Thing.PERL, Thing.RSYNC})
+class MixedVersionsTest {
+    private final Random random = new Random(1);
+    private final Model model = new Model();
+    private final Actions actions = new Actions(model, random, List.of());
+    private final Set<String> courses = new TreeSet<>();
+    private Cluster cluster;
+    private Checks checks;
+
+    @Test
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    void rights_apps_courses_and_homes_are_shared_in_both_directions(@TempDir Path directory) throws Exception {
+        try (Cluster opened = new Cluster(directory)) {
+            cluster = opened;
+            checks = new Checks(cluster, model, random);
+            cluster.start(List.of(System.getProperty("carrel.from") + "/carrel"));
+            Gateway first = cluster.gateways.getFirst();
+            Gateway last = cluster.gateways.getLast();
+            grantAndRevoke(first, last);
+            for (Gateway upgraded : cluster.gateways) {
+                Log.line("---- upgrading %s", upgraded);
+                upgraded.node().upgrade();
+                cluster.awaitAllUp();
+                checks.everything();
+                grantAndRevoke(upgraded == last ? first : upgraded, last);
+                if (upgraded != last) grantAndRevoke(last, upgraded);
+            }
+            for (App app : model.appsAt(first)) opensOnEveryNode(app, app.owner());
+            checks.replicas();
+        }
+    }
+
+    /// Leaves a user with files, an app and a course behind, which all later stages check again.
+    private void grantAndRevoke(Gateway granting, Gateway revoking) throws Exception {
+        Log.line("---- %s grants, %s revokes", granting, revoking);
+        Account owner = addUser(granting);
+        Account user = addUser(granting);
+        App app = publish(granting, owner);
+        App deleted = publish(granting, owner);
+        step(() -> actions.deleteApp(revoking, deleted));
+
+        step(() -> actions.changeAudience(granting, app, user));
+        opensOnEveryNode(app, user);
+        step(() -> actions.changeAudience(revoking, app, user));
+        step(() -> actions.changeGroups(granting, user));
+        step(() -> actions.changeGroups(revoking, user));
+        step(() -> actions.signOut(revoking, user));
+        step(() -> actions.signIn(granting, user));
+        step(() -> actions.setPassword(revoking, user));
+        step(() -> actions.createToken(granting, user));
+        step(() -> actions.revokeToken(revoking, user));
+        step(() -> actions.setEnabled(revoking, user, false));
+        step(() -> actions.setEnabled(granting, user, true));
+        step(() -> actions.signIn(granting, user));
+        step(() -> actions.removeUser(revoking, user));
+
+        planCourse(granting);
+        cancelCourse(revoking, planCourse(granting));
+
+        for (Gateway gateway : List.of(granting, revoking)) {
+            step(() -> actions.writeFile(gateway, owner));
+            checks.everything();
+            moveHome(owner, gateway);
+        }
+        checks.everything();
+    }
+
+    private void step(Callable<String> action) throws Exception {
+        checks.await(() -> {
+            Log.line("%s", action.call());
+            return List.of();
+        });
+        checks.rights();
+    }
+
+    /// Never reuses a name, because the older version knows users only by name.
+    private Account addUser(Gateway at) throws Exception {
+        String name = "user" + model.accounts.size();
+        step(() -> actions.addUser(at, name));
+        return model.accounts.getLast();
+    }
+
+    private App publish(Gateway at, Account owner) throws Exception {
+        step(() -> actions.publish(at, owner));
+        return model.apps.getLast();
+    }
+
+    private void opensOnEveryNode(App app, Account user) throws Exception {
+        for (Gateway node : cluster.gateways)
+            checks.await(() -> {
+                AppSession session = AppSession.open(
+                        node, user.validToken().orElseThrow(), Map.of("app", app.id(), "node", node.toString()));
+                assertThat(session.request("GET", "/")).contains(app.guid());
+                session.stop();
+                return List.of();
+            });
+    }
+
+    private void moveHome(Account user, Gateway to) throws Exception {
+        String path = "homes/" + user.name;
+        checks.await(() -> {
+            var home = to.get(to.adminToken(), path).require().json();
+            if (home.path("node").asText().equals(to.toString())) return List.of();
+            if (!home.path("moveState").asText().equals("copying"))
+                to.withAdminToken("POST", path + "/move", Map.of("to", to.toString()))
+                        .require();
+            return List.of("the home is not on " + to + ": " + home);
+        });
+    }
+
+    private String planCourse(Gateway at) throws Exception {
+        String begins = LocalDate.now().plusDays(9) + "T09:00";
+        Map<String, ?> plan = Map.of(
+                "title",
+                "Course",
+                "apps",
+                List.of("stub"),
+                "people",
+                1,
+                "begins",
+                begins,
+                "zone",
+                "UTC",
+                "minutes",
+                60);
+        String id = at.withAdminToken("POST", "courses", plan)
+                .require()
+                .json()
+                .get("id")
+                .asText();
+        courses.add(id);
+        checks.await(this::wrongCourses);
+        return id;
+    }
+
+    private void cancelCourse(Gateway at, String id) throws Exception {
+        at.withAdminToken("DELETE", "courses/" + id, Map.of()).require();
+        courses.remove(id);
+        checks.await(this::wrongCourses);
+    }
+
+    private List<String> wrongCourses() throws Exception {
+        List<String> violations = new ArrayList<>();
+        for (Gateway gateway : cluster.gateways) {
+            Set<String> listed = new TreeSet<>();
+            for (var course : gateway.list("courses"))
+                listed.add(course.get("id").asText());
+            if (!listed.equals(courses)) violations.add(gateway + " lists the courses " + listed + ", not " + courses);
+        }
+        return violations;
+    }
+}
