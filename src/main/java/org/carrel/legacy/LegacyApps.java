@@ -87,7 +87,7 @@ public final class LegacyApps implements LegacyState {
             try {
                 RetiredFiles.erase(stateDirectory, DIRECTORY, guid + ".json");
             } catch (IOException failed) {
-                log.warn("could not delete the old file of a deleted app guid={}", guid, failed);
+                log.warn("could not erase a deleted app's secrets from store/format-2 guid={}", guid, failed);
             }
         });
     }

@@ -199,8 +199,8 @@ public final class PublishedAppStore implements Troubles {
                         lost -> new Trouble(
                                 "published",
                                 "two apps were published as " + lost
-                                        + " while the nodes could not reach each other; the app of "
-                                        + app.view(names).publisher() + " has moved to /app/" + address.id(),
+                                        + " while the nodes could not reach each other; the app that "
+                                        + app.view(names).publisher() + " published has moved to /app/" + address.id(),
                                 "tell the app's owners about the new address; this message disappears when they publish the app again or delete it"));
     }
 }

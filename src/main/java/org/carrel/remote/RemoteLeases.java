@@ -40,8 +40,8 @@ final class RemoteLeases implements AutoCloseable {
         sweep();
         if (held.size() >= MOST) {
             lease.close();
-            throw new IllegalArgumentException("the gateways of other nodes are already holding the"
-                    + " maximum number of connections to sessions on this node");
+            throw new IllegalArgumentException(
+                    "this node has reached its limit of session connections from other gateways");
         }
         byte[] bytes = new byte[12];
         random.nextBytes(bytes);

@@ -57,11 +57,11 @@ final class RecordFile<V> {
 
     private void skipDamagedLine() throws IOException {
         if (type.failOnDamage())
-            throw new IOException(
-                    "line " + lines + " of " + location() + " is damaged. In a cluster, delete the file, and"
-                            + " Carrel fetches its records from the other gateways. On a single node, restore the file from a"
-                            + " backup, or delete it and the file auth/key in the state directory; users then have to sign in"
-                            + " again, and any tokens in the file are lost");
+            throw new IOException("line " + lines + " of " + location()
+                    + " is damaged. In a cluster, delete the file; Carrel then fetches the records from"
+                    + " the other gateways. On a single node, restore the file from a backup. If you have"
+                    + " no backup, delete both this file and auth/key in the state directory. All users"
+                    + " then have to sign in again, and any tokens in the damaged file are lost");
         log.error("skipped a damaged record file={} line={}", location(), lines);
         if (damagedLines.size() < Troubles.MOST) damagedLines.add(lines);
     }
@@ -104,11 +104,11 @@ final class RecordFile<V> {
     List<Trouble> problems() {
         List<Trouble> problems = new ArrayList<>();
         for (int line : damagedLines)
-            problems.add(
-                    new Trouble(
-                            type.name(),
-                            location() + ":" + line + " is damaged and was ignored",
-                            "in a cluster, the record is restored automatically from other nodes; on a single node, repeat the last change to it"));
+            problems.add(new Trouble(
+                    type.name(),
+                    location() + ":" + line + " is damaged and was ignored",
+                    "in a cluster, the record is restored automatically from other nodes. On a single node,"
+                            + " one change may be lost; if you find that a change is missing, make it again"));
         unsaved.ifPresent(reason -> problems.add(new Trouble(
                 "disk",
                 "could not save " + location() + " (" + reason

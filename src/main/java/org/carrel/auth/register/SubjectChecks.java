@@ -151,7 +151,8 @@ final class SubjectChecks {
     private boolean out(RegisteredUser user, String why) throws IOException, InterruptedException {
         if (user.provided().out().isPresent()) return true;
         LOG.info(
-                "a user's access was suspended after identity provider check user={} provider={} cause=\"{}\"",
+                "suspended a user's access after a check with the"
+                        + " identity provider user={} provider={} cause=\"{}\"",
                 user.user(),
                 provider,
                 why);

@@ -171,8 +171,9 @@ public final class UserDesk {
             return Optional.of("the user " + heir + " does not exist; add the user first");
         Optional<AccountId> removed = register.lastAbandoned(from);
         if (removed.isEmpty())
-            return Optional.of("there is no removed user named " + from + " whose files and apps have no owner; if "
-                    + from + " is still a user, remove that user first");
+            return Optional.of("there is nothing to hand over: no user named " + from
+                    + " has been removed, or that user's files and apps were already handed over. If " + from
+                    + " is still a user, remove that user first");
         register.handOver(removed.get(), register.idOf(heir));
         return Optional.empty();
     }
