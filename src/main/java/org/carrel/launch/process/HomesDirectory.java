@@ -3,6 +3,7 @@ package org.carrel.launch.process;
 import static org.carrel.domain.Require.require;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -12,6 +13,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -27,6 +29,7 @@ import org.carrel.domain.home.StoredCopy.Content;
 import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
+import org.carrel.file.FileTimeouts;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.carrel.port.StoredCopies;
 
@@ -47,20 +50,23 @@ final class HomesDirectory implements StoredCopies {
     private static final String REPLICA = ".replica.";
     private static final String ASIDE = ".aside.";
     private static final int MAX_FOLDERS_WITH_ONE_NAME = 100;
+    private static final Duration LISTING_TIMEOUT = Duration.ofSeconds(2);
 
     private final Path homes;
     private final boolean apart;
     private final FileOwner self;
     private final LocalHomeFiles.Owners owners;
+    private final FileTimeouts timeouts;
     private final HomeLabels labels;
 
     /// @param apart every user has a separate uid
     /// @param self  the uid of this process
-    HomesDirectory(Path homes, boolean apart, FileOwner self, LocalHomeFiles.Owners owners) {
+    HomesDirectory(Path homes, boolean apart, FileOwner self, LocalHomeFiles.Owners owners, FileTimeouts timeouts) {
         this.homes = homes;
         this.apart = apart;
         this.self = self;
         this.owners = owners;
+        this.timeouts = timeouts;
         this.labels = new HomeLabels(homes);
     }
 
@@ -86,17 +92,34 @@ final class HomesDirectory implements StoredCopies {
     public List<StoredCopy> all() throws IOException {
         Set<String> names = new TreeSet<>(labels.names());
         try (Stream<Path> entries = Files.list(homes)) {
-            entries.filter(Files::isDirectory)
-                    .map(entry -> entry.getFileName().toString())
+            entries.map(entry -> entry.getFileName().toString())
                     .filter(name -> !name.startsWith(ASIDE))
                     .forEach(names::add);
         }
         List<StoredCopy> all = new ArrayList<>();
         for (String name : names) {
             Optional<StoredCopy> named = parse(name);
-            if (named.isPresent()) all.add(read(named.get()));
+            if (named.isEmpty()) continue;
+            StoredCopy copy = named.get().kind() == Kind.HOME
+                    ? new StoredCopy(named.get().user(), Kind.HOME, contentOfHome(name), labels.read(name))
+                    : read(named.get());
+            // Ordinary files, such as `uids`, are not homes.
+            if (copy.kind() != Kind.HOME || copy.exists() || !copy.label().equals(HomeLabel.NONE)) all.add(copy);
         }
         return all;
+    }
+
+    /// A home may be a mount of its own. If it hangs or fails, it counts as present, and the others are still listed.
+    private Content contentOfHome(String name) throws InterruptedIOException {
+        Path home = homes.resolve(name);
+        try {
+            return timeouts.run(home, LISTING_TIMEOUT, () -> content(home));
+        } catch (IOException unreadable) {
+            return Content.FILES;
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for " + home);
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package org.carrel.launch.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,6 +26,7 @@ import org.carrel.domain.user.UserId;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.carrel.port.ReplicaFiles;
 import org.carrel.support.FakeUsers;
+import org.carrel.support.HungDisk;
 import org.carrel.support.Needs;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -178,5 +180,16 @@ class HomeIsolationTest {
                         .orElseThrow()
                         .missing())
                 .isNotEmpty();
+    }
+
+    @Test
+    @Needs({Needs.Thing.FUSE, Needs.Thing.PERL})
+    void a_home_that_hangs_is_not_taken_for_missing_and_does_not_hide_the_others() throws Exception {
+        launcher.awaitHome(BEN);
+        try (HungDisk _ = HungDisk.at(home)) {
+            assertThat(launcher.copies().all())
+                    .extracting(StoredCopy::user, StoredCopy::content)
+                    .containsExactly(tuple(ADA, StoredCopy.Content.FILES), tuple(BEN, StoredCopy.Content.EMPTY));
+        }
     }
 }
