@@ -61,6 +61,9 @@ scenario_simulation() {
     junit SimulatorTest,PoolSimulatorTest "sim.first=$(date +%s)" "sim.hours=$(size 500 1)" "sim.pools=$(size 50000 50)"
 }
 
+# Simulate 10,000 histories of users, apps, homes and backups under partitions, full disks and restores.
+scenario_simulate_state() { junit StateSimulatorTest "sim.histories=$(size 10000 20)"; }
+
 # Find the first simulator seed that detects each planted bug.
 scenario_planted_bugs() { need_packages patch && script src/test/sim/mutants/run ${small:+turn}; }
 

@@ -1,5 +1,6 @@
 package org.carrel.simulate;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.net.URL;
@@ -7,6 +8,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -14,14 +16,15 @@ import java.util.regex.Pattern;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.carrel.simulate.state.StateSimulator;
 
-/// A bug as a patch against the sources: a line that says what is wrong, a line `Found by seed N: RULE` (`pool seed`,
-/// when it is one of `PoolSimulator`), and a unified diff. Applied strictly: every hunk's lines must stand in the file
-/// exactly once, wherever that is.
+/// A bug as a patch against the sources: a line that says what is wrong, a line `Found by seed N: RULE` (`pool seed`
+/// for `PoolSimulator`, `state seeds 1 to N` for `StateSimulator`), and a unified diff. The lines of each hunk
+/// must occur in the file exactly once; line numbers are ignored.
 record PlantedBug(String name, Class<?> simulator, long seed, String rule, String patch) {
     private static final Path SOURCES = Path.of("src", "main", "java");
-    private static final Path CLASSES = Path.of("target", "classes");
-    private static final Pattern FOUND = Pattern.compile("(?m)^Found by (pool )?seed (\\d+): (\\w+)$");
+    private static final Pattern FOUND =
+            Pattern.compile("(?m)^Found by (pool |state |)seeds? (?:1 to )?(\\d+): (\\w+)$");
     private static final Pattern FILE = Pattern.compile("(?m)^\\+\\+\\+ b/src/main/java/(\\S+)$");
 
     static PlantedBug read(Path file) throws IOException {
@@ -29,7 +32,11 @@ record PlantedBug(String name, Class<?> simulator, long seed, String rule, Strin
         String patch = Files.readString(file);
         Matcher found = FOUND.matcher(patch);
         if (!found.find()) throw new AssertionError(name + " doesn't say by which seed it is found");
-        Class<?> simulator = found.group(1) == null ? Simulator.class : PoolSimulator.class;
+        Class<?> simulator = switch (found.group(1).strip()) {
+            case "pool" -> PoolSimulator.class;
+            case "state" -> StateSimulator.class;
+            default -> Simulator.class;
+        };
         return new PlantedBug(name, simulator, Long.parseLong(found.group(2)), found.group(3), patch);
     }
 
@@ -37,19 +44,29 @@ record PlantedBug(String name, Class<?> simulator, long seed, String rule, Strin
     /// @param scratch an empty directory
     /// @throws AssertionError when it can't be put in any more
     Optional<String> brokenBy(Path scratch) throws Exception {
-        Matcher name = FILE.matcher(patch);
-        if (!name.find()) throw new AssertionError(this.name + " patches no file");
-        Path file = scratch.resolve("src").resolve(name.group(1));
-        Files.createDirectories(file.getParent());
-        Files.writeString(file, applied(Files.readString(SOURCES.resolve(name.group(1)))));
-        compile(file, Files.createDirectories(scratch.resolve("classes")));
-        return brokenBy(List.of(scratch.resolve("classes"), CLASSES));
+        List<Path> sources = new ArrayList<>();
+        for (String diff : diffs()) {
+            Matcher path = FILE.matcher(diff);
+            if (!path.find()) throw new AssertionError(name + " patches no file");
+            Path file = scratch.resolve("src").resolve(path.group(1));
+            Files.createDirectories(file.getParent());
+            sources.add(Files.writeString(file, applied(diff, Files.readString(SOURCES.resolve(path.group(1))))));
+        }
+        Path classes = Files.createDirectories(scratch.resolve("classes"));
+        compile(sources, classes);
+        return brokenWith(classes);
     }
 
-    private Optional<String> brokenBy(List<Path> classes) throws Exception {
-        List<URL> places = new ArrayList<>();
-        for (Path path : classes) places.add(path.toUri().toURL());
-        // nothing but the JDK above: whatever is loaded comes from there
+    /// One for each patched file.
+    List<String> diffs() {
+        return Arrays.stream(patch.split("(?m)^--- a/")).skip(1).toList();
+    }
+
+    private Optional<String> brokenWith(Path patchedClasses) throws Exception {
+        List<URL> places = new ArrayList<>(List.of(patchedClasses.toUri().toURL()));
+        for (String entry : System.getProperty("java.class.path").split(File.pathSeparator))
+            places.add(Path.of(entry).toUri().toURL());
+        // The parent loader has only the JDK, so that every other class is loaded again and sees the patched ones.
         try (URLClassLoader loader =
                 new URLClassLoader(places.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
             Object answer = loader.loadClass(simulator.getName())
@@ -59,9 +76,9 @@ record PlantedBug(String name, Class<?> simulator, long seed, String rule, Strin
         }
     }
 
-    String applied(String source) {
+    String applied(String diff, String source) {
         String text = source;
-        String[] hunks = patch.split("(?m)^@@.*@@.*\n");
+        String[] hunks = diff.split("(?m)^@@.*@@.*\n");
         if (hunks.length < 2) throw new AssertionError(name + " changes nothing");
         for (int i = 1; i < hunks.length; i++) {
             String before = lines(hunks[i], ' ', '-');
@@ -82,13 +99,13 @@ record PlantedBug(String name, Class<?> simulator, long seed, String rule, Strin
         return lines.toString();
     }
 
-    private void compile(Path source, Path to) throws IOException {
+    private void compile(List<Path> sources, Path to) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StringWriter said = new StringWriter();
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
             List<String> words =
                     List.of("-proc:none", "-nowarn", "-cp", System.getProperty("java.class.path"), "-d", to.toString());
-            if (!compiler.getTask(said, files, null, words, null, files.getJavaFileObjects(source))
+            if (!compiler.getTask(said, files, null, words, null, files.getJavaFileObjectsFromPaths(sources))
                     .call()) throw new AssertionError(name + " doesn't compile any more: " + said);
         }
     }

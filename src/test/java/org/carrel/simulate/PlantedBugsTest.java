@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import org.carrel.simulate.state.StateSimulatorTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,10 +25,22 @@ class PlantedBugsTest {
     @Test
     @Tag("slow")
     void every_planted_bug_is_found(@TempDir Path scratch) throws Exception {
-        List<PlantedBug> bugs = bugs();
+        List<PlantedBug> bugs = bugs(PATCHES);
         assertThat(bugs).hasSizeGreaterThanOrEqualTo(AT_LEAST);
         // what its seed finds isn't there without it: `SimulatorTest` and `PoolSimulatorTest` run the same seeds
         assertThat(bugs).allMatch(bug -> bug.seed() <= SimulatorTest.SEEDS);
+        assertFound(bugs, scratch);
+    }
+
+    @Test
+    @Tag("slow")
+    void every_planted_bug_in_shared_state_and_homes_is_found(@TempDir Path scratch) throws Exception {
+        List<PlantedBug> bugs = bugs(PATCHES.resolve("state"));
+        assertThat(bugs).hasSizeGreaterThanOrEqualTo(7).allMatch(bug -> bug.seed() <= StateSimulatorTest.SEEDS);
+        assertFound(bugs, scratch);
+    }
+
+    private static void assertFound(List<PlantedBug> bugs, Path scratch) {
         TreeMap<String, String> said = new TreeMap<>();
         ConcurrentSkipListMap<String, Optional<String>> broken = new ConcurrentSkipListMap<>();
         bugs.parallelStream().forEach(bug -> broken.put(bug.name(), tried(bug, scratch)));
@@ -47,8 +60,8 @@ class PlantedBugsTest {
 
     @Test
     void a_bug_that_does_not_fit_any_more_is_no_bug() throws Exception {
-        PlantedBug bug = bugs().getFirst();
-        assertThatThrownBy(() -> bug.applied("class Other {}\n"))
+        PlantedBug bug = bugs(PATCHES).getFirst();
+        assertThatThrownBy(() -> bug.applied(bug.diffs().getFirst(), "class Other {}\n"))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("doesn't fit any more");
     }
@@ -61,9 +74,9 @@ class PlantedBugsTest {
         }
     }
 
-    private static List<PlantedBug> bugs() throws Exception {
+    private static List<PlantedBug> bugs(Path directory) throws Exception {
         List<PlantedBug> bugs = new ArrayList<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(PATCHES, "*.patch")) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.patch")) {
             for (Path file : files) bugs.add(PlantedBug.read(file));
         }
         return bugs;

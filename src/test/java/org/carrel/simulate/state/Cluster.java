@@ -71,8 +71,8 @@ final class Cluster {
         return choices.get(random.nextInt(choices.size()));
     }
 
-    List<Node> gateways() {
-        return nodes.stream().filter(node -> node.isGateway).toList();
+    Node node(NodeName name) {
+        return nodes.stream().filter(node -> node.name.equals(name)).findFirst().orElseThrow();
     }
 
     /// The other nodes that this node can reach.
@@ -85,8 +85,16 @@ final class Cluster {
         node.start(image, "%08x".formatted(random.nextInt()));
     }
 
+    void replaceDisk(Node node) throws IOException {
+        log(node, "gets a new disk");
+        node.setFull(false);
+        node.homeDisk.erase();
+        start(node, Node.Image.EMPTY);
+    }
+
     void partition() {
-        for (Node node : nodes) node.side = random.nextInt(nodes.size());
+        int sides = random.nextInt(nodes.size()) + 1;
+        for (Node node : nodes) node.side = random.nextInt(sides);
         log.accept("the network changes: "
                 + nodes.stream().map(node -> node + " reaches " + peersOf(node)).toList());
     }
@@ -127,7 +135,8 @@ final class Cluster {
                     AGENTS_LIMITED,
                     () -> to + " receives " + change.type());
         to.store.receive(changes, from.isGateway);
-        to.apps.store().tidy(to.isGateway);
+        if (changes.stream().anyMatch(it -> it.type().equals("published-apps")))
+            to.apps.store().tidy(to.isGateway);
         model.deliver(
                 from,
                 to,

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import org.carrel.auth.register.UserRegister;
 import org.carrel.course.CourseStore;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.home.HomeAccess;
 import org.carrel.port.Audit;
 import org.carrel.publish.PublishedAppAccess;
 import org.carrel.simulate.state.Model.Carrier;
@@ -51,6 +53,9 @@ final class Node {
     UserInvitations invitations;
     PublishedAppAccess apps;
     CourseStore courses;
+    HomeAccess homes;
+    final HomeDisk homeDisk = new HomeDisk(this::isFull);
+    final Set<Node> askedForLocations = new HashSet<>();
     /// How far this node has followed each other node.
     final Map<Node, Cursor> cursors = new HashMap<>();
 
@@ -82,6 +87,7 @@ final class Node {
         saved = (BitSet) image.events.clone();
         received = (BitSet) saved.clone();
         cursors.clear();
+        askedForLocations.clear();
         store = new ReplicatedStore(disk, clock, run, Duration.ZERO);
         // A closed store starts no thread to retry failed writes. `setFull` retries them instead.
         store.close();
@@ -102,6 +108,7 @@ final class Node {
         invitations = new UserInvitations(auth.signer(), users, auth.groupInvitations(), _ -> false, clock);
         apps = new PublishedAppAccess(store, register);
         courses = new CourseStore(store.map(CourseStore.TYPE));
+        homes = new HomeAccess(name, store, register, homeDisk, clock);
     }
 
     Image image() {

@@ -34,6 +34,9 @@ final class Users implements Feature {
     private final Cluster cluster;
     private final Model model;
     private final List<Person> people = new ArrayList<>();
+    private final List<HandOver> handOvers = new ArrayList<>();
+
+    private record HandOver(Person from, Person to) {}
 
     /// Each user that is added is a different person.
     /// @param since by the clock of the node that added the user
@@ -137,6 +140,7 @@ final class Users implements Feature {
                 removed.filter(it -> isRemoved(node, it)).isPresent(),
                 NOTHING_INHERITED,
                 () -> node + " hands over " + changed.get().key() + ", who is not known to be removed");
+        handOvers.add(new HandOver(removed.get(), heir.person()));
         cluster.log(node, "hands over " + from + " (" + removed.get() + ") to " + heir);
         model.add(
                 node, changed.get(), removed.get() + " heir", heir.person().id().value());
@@ -223,6 +227,25 @@ final class Users implements Feature {
 
     private Optional<Person> withId(AccountId id) {
         return people.stream().filter(person -> person.id().equals(id)).findFirst();
+    }
+
+    /// Whether the two are the same person, or any node has handed the belongings of the first towards the second.
+    boolean wasEverHandedOver(Person from, Person to) {
+        return everyHeirOf(from).contains(to);
+    }
+
+    /// Files stay with the heir who received them first. So after concurrent or lost hand-overs, they have an owner
+    /// only if each of the heirs has one.
+    boolean hasOwnerAfterEveryHandOver(Node node, Person person) {
+        return everyHeirOf(person).stream().allMatch(heir -> ownerOf(node, heir).isPresent());
+    }
+
+    private List<Person> everyHeirOf(Person person) {
+        List<Person> all = new ArrayList<>(List.of(person));
+        for (int i = 0; i < all.size(); i++)
+            for (HandOver handOver : handOvers)
+                if (handOver.from() == all.get(i) && !all.contains(handOver.to())) all.add(handOver.to());
+        return all;
     }
 
     boolean isActive(Node node, Person person) {

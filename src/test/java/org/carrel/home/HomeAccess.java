@@ -1,0 +1,78 @@
+package org.carrel.home;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import org.carrel.domain.home.CopyFate.Ownership;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.StoredCopy;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.UserId;
+import org.carrel.http.Feed;
+import org.carrel.port.Accounts;
+import org.carrel.port.StoredCopies;
+import org.carrel.port.View;
+import org.carrel.port.Views;
+import org.carrel.store.ReplicatedStore;
+
+/// Opens the parts of this package that need neither threads nor files to the state simulator.
+public final class HomeAccess {
+    private static final Views NO_SESSIONS = new Views() {
+        @Override
+        public View current() {
+            return View.EMPTY;
+        }
+
+        @Override
+        public Feed<View> follow() {
+            throw new UnsupportedOperationException("a simulated node has no threads that could follow views");
+        }
+    };
+
+    public final HomeRegistry registry;
+
+    private final StoredCopies copies;
+    private final LocalHomes homes;
+    private final HomeCaretaker caretaker;
+
+    public interface Installation {
+        void run() throws IOException;
+    }
+
+    public HomeAccess(NodeName me, ReplicatedStore store, Accounts accounts, StoredCopies copies, InstantSource clock)
+            throws IOException {
+        this.copies = copies;
+        registry = new HomeRegistry(me, store, accounts);
+        homes = new LocalHomes(registry, _ -> true);
+        caretaker = new HomeCaretaker(
+                new HomeCaretaker.Parts(me, Optional.of(homes), Optional.empty(), accounts, copies, NO_SESSIONS, clock),
+                Duration.ofDays(1));
+    }
+
+    /// Does everything except returning files to another node.
+    public void runCaretaker() throws IOException, InterruptedException {
+        caretaker.look();
+    }
+
+    public void beginSession(UserId user) {
+        homes.began(HomeLab.notebook(user));
+    }
+
+    public void replaceDirectory(Owner user, Installation installation) throws IOException, InterruptedException {
+        homes.replaceDirectory(user, copies, installation::run);
+    }
+
+    public Ownership ownershipOf(StoredCopy copy) {
+        return registry.owners().of(copy.user(), copy.label().account());
+    }
+
+    public boolean owns(Owner user, HomeLabel label) {
+        return registry.owners().owns(user, label);
+    }
+
+    public Optional<UserId> heirOf(StoredCopy held) {
+        return registry.owners().heirOf(held);
+    }
+}
