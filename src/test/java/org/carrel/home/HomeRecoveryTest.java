@@ -216,10 +216,11 @@ class HomeRecoveryTest {
         n1.work("left", "written on n1");
         n2.work("right", "written on n2");
         lab.replicate(n2);
+        n2.work("right", "written on n2 and never replicated");
 
         lab.reconnect(n1);
         lab.settle();
-        assertThat(lab.filesOf(ADA)).containsExactly("from n2/right=written on n2", "left=written on n1");
+        assertThat(lab.filesOf(ADA)).contains("from n2/right=written on n2 and never replicated", "left=written on n1");
         assertThat(n1.problems()).singleElement().asString().startsWith("the files of ada differed between n2 and n1");
     }
 

@@ -138,12 +138,14 @@ class PlacementsHomesTest {
     void no_session_starts_before_the_node_has_checked_its_homes() throws Exception {
         try (PlaceLab lab = new PlaceLab(this::homes, 4)) {
             LocalHomes homes = (LocalHomes) lab.node(1).homes;
+            // The first start is slow for other reasons.
+            session(lab.node(1).placements.start(now("ben", "t0")));
             homes.setStarting(true);
             FutureTask<Begun> start =
                     new FutureTask<>(() -> lab.node(1).placements.start(now("ada", "t1")));
             Thread.ofVirtual().start(start);
-            assertThatThrownBy(() -> start.get(300, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
-            assertThat(lab.live()).isEmpty();
+            assertThatThrownBy(() -> start.get(1000, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
+            assertThat(lab.live()).hasSize(1);
             homes.setStarting(false);
             assertThat(session(start.get()).node()).isEqualTo(lab.node(1).name);
         }
