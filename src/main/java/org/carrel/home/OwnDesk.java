@@ -157,10 +157,22 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
                 try (IncomingArchive incomingArchive = new IncomingArchive(old, parcel, bytes)) {
                     files.unpack(move.user(), incomingArchive);
                     incomingArchive.confirm();
+                } catch (IOException failed) {
+                    cancelAt(old, parcel);
+                    throw failed;
                 } finally {
                     progress.cancel(false);
                 }
             }
+        }
+    }
+
+    private static void cancelAt(HomeDesk old, String parcel) throws InterruptedException {
+        try {
+            old.cancel(parcel);
+        } catch (IOException silent) {
+            // The old node gives up by itself after `ABANDONED`.
+            log.debug("could not cancel the move of a home directory cause={}", silent.toString());
         }
     }
 
@@ -246,6 +258,12 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
             throw new IOException(
                     "the archive of the home directory no longer exists on this node; start the move again");
         return known.piece(number);
+    }
+
+    @Override
+    public void cancel(String parcel) {
+        HomeArchive known = homeArchives.get(parcel);
+        if (known != null) end(known.user());
     }
 
     @Override

@@ -35,6 +35,9 @@ public interface HomeDesk {
     /// @param number from 0
     Piece piece(String parcel, long number) throws IOException, InterruptedException;
 
+    /// Tells the old home that the move has failed, so that the user's sessions can start there again at once.
+    void cancel(String parcel) throws IOException, InterruptedException;
+
     /// To the old home: the files are elsewhere now; the copy here is set aside.
     void arrived(Owner user, HomeLocations.Entry home) throws IOException, InterruptedException;
 

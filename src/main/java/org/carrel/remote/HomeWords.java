@@ -93,6 +93,12 @@ final class HomeWords {
         }
     }
 
+    record Cancel(String parcel) {
+        Cancel {
+            Wire.must(parcel, "parcel");
+        }
+    }
+
     record AskPiece(String parcel, long number) {
         AskPiece {
             Wire.must(parcel, "parcel");

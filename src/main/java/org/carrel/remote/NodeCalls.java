@@ -193,6 +193,8 @@ final class NodeCalls {
             row("/v1/home/open", AGENTS, ANY, HomeWords.Open.class, HomeWords.Opened.class, NodeServer::homeOpen);
     static final NodeCall<HomeWords.AskPiece, HomeWords.Piece> HOME_PIECE =
             row("/v1/home/piece", AGENTS, ANY, HomeWords.AskPiece.class, HomeWords.Piece.class, NodeServer::homePiece);
+    static final NodeCall<HomeWords.Cancel, Nothing> HOME_CANCEL =
+            row("/v1/home/cancel", AGENTS, ANY, HomeWords.Cancel.class, Nothing.class, NodeServer::homeCancel);
     static final NodeCall<HomeWords.Line, Nothing> HOME_ARRIVED =
             row("/v1/home/arrived", AGENTS, ANY, HomeWords.Line.class, Nothing.class, NodeServer::homeArrived);
 

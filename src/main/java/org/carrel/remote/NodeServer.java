@@ -189,6 +189,11 @@ public final class NodeServer implements Calls, AutoCloseable {
         return HomeWords.Piece.of(homes(), asked);
     }
 
+    Nothing homeCancel(Peer peer, HomeWords.Cancel asked) throws IOException, InterruptedException {
+        homes().cancel(asked.parcel());
+        return new Nothing();
+    }
+
     Nothing homeArrived(Peer peer, HomeWords.Line asked) throws IOException, InterruptedException {
         homes().arrived(Owner.parse(asked.user()), asked.entry());
         return new Nothing();

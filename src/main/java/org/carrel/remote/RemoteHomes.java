@@ -58,6 +58,11 @@ final class RemoteHomes implements HomeDesk {
     }
 
     @Override
+    public void cancel(String parcel) throws IOException, InterruptedException {
+        node.call(NodeCalls.HOME_CANCEL, new HomeWords.Cancel(parcel), PATIENCE);
+    }
+
+    @Override
     public void arrived(Owner user, HomeLocations.Entry home) throws IOException, InterruptedException {
         node.call(NodeCalls.HOME_ARRIVED, HomeWords.Line.of(user, home), PATIENCE);
     }

@@ -178,7 +178,10 @@ class MoveTest {
         assertThat(n2.home().resolve("of before")).hasContent("kept");
         assertThat(n1.homes.registry().all().of(ADA)).contains(n1.name);
 
-        n1.homes.reopen(ADA);
+        assertThat(n1.homes.obstacle(NOTEBOOK))
+                .as("the user can work again at once")
+                .isEmpty();
+
         n1.shown = new Spoiling(n1.desk, piece -> {
             byte[] spoilt = piece.bytes().clone();
             if (piece.sum().isEmpty()) spoilt[spoilt.length - 1] ^= 1;
@@ -290,6 +293,11 @@ class MoveTest {
         @Override
         public Piece piece(String parcel, long number) throws IOException, InterruptedException {
             return line.carry(behind.piece(parcel, number));
+        }
+
+        @Override
+        public void cancel(String parcel) throws IOException, InterruptedException {
+            behind.cancel(parcel);
         }
 
         @Override

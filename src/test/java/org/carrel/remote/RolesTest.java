@@ -136,6 +136,7 @@ class RolesTest {
                         NodeCalls.HOME_LOCATIONS,
                         NodeCalls.HOME_OPEN,
                         NodeCalls.HOME_PIECE,
+                        NodeCalls.HOME_CANCEL,
                         NodeCalls.HOME_ARRIVED,
                         NodeCalls.REPLICAS,
                         NodeCalls.REPLICA_RECEIVE,

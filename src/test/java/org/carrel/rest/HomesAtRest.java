@@ -45,6 +45,11 @@ final class HomesAtRest implements HomeDesk {
     }
 
     @Override
+    public void cancel(String parcel) {
+        throw new AssertionError();
+    }
+
+    @Override
     public void arrived(Owner user, HomeLocations.Entry home) {
         throw new AssertionError();
     }
