@@ -16,8 +16,10 @@ import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.placement.HomeLocations.Entry;
 import org.carrel.domain.placement.StableHash;
 import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.UserId;
 import org.carrel.file.AtomicFile;
 import org.carrel.home.HomeRegistry;
+import org.carrel.port.Accounts;
 
 /// The locations of homes as the earlier versions store and exchange them. Each of those nodes announces a digest of
 /// its locations, and asks a node for the whole list whenever that node announces another digest.
@@ -27,6 +29,7 @@ public final class LegacyHomes implements LegacyState {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final HomeRegistry registry;
+    private final Accounts accounts;
     private long digestVersion = -1;
     private String digest = "";
 
@@ -46,8 +49,9 @@ public final class LegacyHomes implements LegacyState {
         }
     }
 
-    public LegacyHomes(HomeRegistry registry) {
+    public LegacyHomes(HomeRegistry registry, Accounts accounts) {
         this.registry = registry;
+        this.accounts = accounts;
     }
 
     /// The locations in a state directory of an earlier version; empty for any other.
@@ -63,6 +67,10 @@ public final class LegacyHomes implements LegacyState {
     @Override
     public void importFiles(Path stateDirectory) throws IOException {
         HomeBookFile book = HomeBookFile.read(stateDirectory);
+        accounts.noteUsed(book.locations().entries().keySet().stream()
+                .filter(UserId.class::isInstance)
+                .map(UserId.class::cast)
+                .toList());
         registry.learn(book.locations());
         Path nameFile = stateDirectory.resolve(HomeBookFile.PATH).resolveSibling(HomeRegistry.NAME_FILE);
         if (book.node().isPresent() && Files.notExists(nameFile))

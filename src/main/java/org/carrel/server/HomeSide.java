@@ -68,7 +68,7 @@ final class HomeSide implements AutoCloseable {
         this.settings = settings;
         this.accounts = accounts;
         this.registry = new HomeRegistry(settings.node().name(), store, accounts);
-        this.legacyHomes = new LegacyHomes(registry);
+        this.legacyHomes = new LegacyHomes(registry, accounts);
         legacy.add(legacyHomes);
         if (settings.sharedHomes().isPresent()) local = Optional.empty();
         else {

@@ -8,15 +8,18 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.placement.HomeLocations.Entry;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.home.HomeRegistry;
 import org.carrel.legacy.LegacyHomes.Book;
 import org.carrel.legacy.LegacyHomes.Line;
 import org.carrel.legacy.LegacyHomes.Request;
+import org.carrel.support.AuthNode;
 import org.carrel.support.FakeUsers;
 import org.carrel.support.Stores;
 import org.carrel.support.TestClock;
@@ -39,7 +42,7 @@ class LegacyHomesTest {
     @BeforeEach
     void open() throws IOException {
         registry = new HomeRegistry(N1, Stores.inMemory(new TestClock()), users);
-        legacy = new LegacyHomes(registry);
+        legacy = new LegacyHomes(registry, users);
     }
 
     private void importBook(String text) throws IOException {
@@ -66,6 +69,16 @@ class LegacyHomesTest {
                         new Entry(N1, 1, Optional.of(users.idOf(ADA))),
                         Owner.Role.SERVICE.of("site"),
                         new Entry(N2, 2)));
+    }
+
+    @Test
+    void the_home_of_a_user_who_left_the_users_file_does_not_belong_to_a_newcomer() throws Exception {
+        AuthNode node = new AuthNode(state.resolve("auth"), new TestClock());
+        legacy = new LegacyHomes(new HomeRegistry(N1, node.store, node.register), node.register);
+        importBook("node n1\nhome ada n1 1\n");
+        AccountId ofHome = node.register.idOf(ADA);
+        node.users.add(ADA, Optional.empty(), Set.of());
+        assertThat(node.register.owns(ADA, ofHome)).isFalse();
     }
 
     @Test
