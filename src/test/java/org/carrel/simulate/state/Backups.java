@@ -64,7 +64,7 @@ final class Backups {
     }
 
     /// Restores one node while the others keep running.
-    void restore(Node node) throws IOException {
+    void restore(Node node) throws IOException, InterruptedException {
         Optional<Backup> backup = cluster.any(kept).filter(it -> it.parts().containsKey(node.name));
         if (backup.isEmpty()) return;
         if (cluster.oneIn(2)) cluster.replaceDisk(node);
@@ -77,7 +77,7 @@ final class Backups {
     }
 
     /// All disks are lost, and `carrel restore --also` puts all homes on one gateway.
-    void restoreAllOnto(Node node) throws IOException {
+    void restoreAllOnto(Node node) throws IOException, InterruptedException {
         if (lastComplete.isEmpty() || !node.isGateway) return;
         Map<NodeName, Part> parts = lastComplete.get().parts();
         for (Node each : cluster.nodes) cluster.replaceDisk(each);

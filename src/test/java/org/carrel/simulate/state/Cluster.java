@@ -10,8 +10,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -39,7 +41,7 @@ final class Cluster {
     private final Consumer<String> log;
     private int lastNumber;
 
-    Cluster(long seed, Path keyDirectory, Consumer<String> log) throws IOException {
+    Cluster(long seed, Path keyDirectory, Consumer<String> log) throws IOException, InterruptedException {
         this.random = new SplittableRandom(seed);
         this.log = log;
         for (int number = 1; number <= 3; number++) {
@@ -81,11 +83,12 @@ final class Cluster {
     }
 
     /// The names of the runs have no order, as in a real cluster.
-    void start(Node node, Node.Image image) throws IOException {
+    void start(Node node, Node.Image image) throws IOException, InterruptedException {
         node.start(image, "%08x".formatted(random.nextInt()));
+        tidyApps(node);
     }
 
-    void replaceDisk(Node node) throws IOException {
+    void replaceDisk(Node node) throws IOException, InterruptedException {
         log(node, "gets a new disk");
         node.setFull(false);
         node.homeDisk.erase();
@@ -128,20 +131,26 @@ final class Cluster {
         if (end > 0) log(to, "receives " + end + " of " + all.size() + " changes from " + from);
     }
 
-    private void receive(Node from, Node to, List<Change> changes, Predicate<Carrier> arrives) throws IOException {
+    private void receive(Node from, Node to, List<Change> changes, Predicate<Carrier> arrives)
+            throws IOException, InterruptedException {
         for (Change change : changes)
             require(
                     to.isGateway || AGENTS_READ.contains(change.type()),
                     AGENTS_LIMITED,
                     () -> to + " receives " + change.type());
         to.store.receive(changes, from.isGateway);
-        if (changes.stream().anyMatch(it -> it.type().equals("published-apps")))
-            to.apps.store().tidy(to.isGateway);
         model.deliver(
                 from,
                 to,
                 arrives.and(it -> to.isGateway || AGENTS_READ.contains(it.type()))
                         .and(it -> from.isGateway || AGENTS_WRITE.contains(it.type())));
+        if (changes.stream().anyMatch(it -> it.type().equals("published-apps"))) tidyApps(to);
+    }
+
+    /// A gateway stores the new address of an app that has lost a conflict. That is a change like any other.
+    private void tidyApps(Node node) throws IOException, InterruptedException {
+        for (Carrier app : node.changedBy(() -> node.apps.store().tidy(node.isGateway)))
+            model.add(node, app, app.key() + " moved", "");
     }
 
     /// Ends all faults except for the clock errors.
@@ -175,10 +184,13 @@ final class Cluster {
             if (!canConverge(node)) continue;
             Map<Carrier, JsonNode> expected = records(first, node.isGateway);
             Map<Carrier, JsonNode> actual = records(node, node.isGateway);
-            require(
-                    expected.equals(actual),
-                    CONVERGENCE,
-                    () -> first + " has " + expected + ", but " + node + " has " + actual);
+            Set<Carrier> all = new HashSet<>(expected.keySet());
+            all.addAll(actual.keySet());
+            for (Carrier key : all)
+                require(
+                        Objects.equals(expected.get(key), actual.get(key)),
+                        CONVERGENCE,
+                        () -> first + " has " + expected.get(key) + ", but " + node + " has " + actual.get(key));
         }
     }
 

@@ -129,7 +129,7 @@ final class Credentials implements Feature {
         if (chosen.isEmpty()) return;
         cluster.log(node, "ends " + chosen.get().label());
         Carrier carrier =
-                node.changedBy(() -> node.auth.signOut(chosen.get().request())).orElseThrow();
+                node.changedBy(() -> node.auth.signOut(chosen.get().request())).getFirst();
         model.add(node, carrier, chosen.get().label() + " ended", "");
     }
 
@@ -141,7 +141,7 @@ final class Credentials implements Feature {
                 "ends all sign-ins of " + user
                         + spared.map(it -> " except " + it.label()).orElse(""));
         Carrier carrier = node.changedBy(() -> node.auth.signOutEverywhere(user.name(), request))
-                .orElseThrow();
+                .getFirst();
         Event event = model.add(node, carrier, user.name() + " signed out", "");
         signOuts.add(new SignOut(user.name(), spared, node.clock.instant(), event));
     }

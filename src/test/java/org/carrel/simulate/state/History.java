@@ -23,7 +23,7 @@ final class History {
     /// Each history concentrates on a few features, so that their actions collide often.
     private final List<Feature> favored;
 
-    History(long seed, Path keyDirectory, Consumer<String> log) throws IOException {
+    History(long seed, Path keyDirectory, Consumer<String> log) throws IOException, InterruptedException {
         cluster = new Cluster(seed, keyDirectory, log);
         users = new Users(cluster);
         homes = new Homes(cluster, users);
@@ -84,7 +84,7 @@ final class History {
             else cluster.deliver(peer, node);
     }
 
-    private void fault(Node node) throws IOException {
+    private void fault(Node node) throws IOException, InterruptedException {
         switch (cluster.random.nextInt(30)) {
             case 0, 1, 2, 3, 4, 5, 6, 7 -> cluster.partition();
             case 8, 9, 10, 11 -> cluster.skewClock(node);

@@ -134,12 +134,14 @@ final class Node {
         return store.changesFor(FOLLOWER, toGateway, after, Duration.ZERO);
     }
 
-    /// Runs an action that changes at most one record, and returns that record.
-    Optional<Carrier> changedBy(Action action) throws IOException, InterruptedException {
+    /// Runs an action, and returns the records that it has changed.
+    List<Carrier> changedBy(Action action) throws IOException, InterruptedException {
         Cursor before =
                 store.changedKeys(List.of(), Cursor.START, 1, Duration.ZERO).next();
         action.run();
-        return changes(true, before).changes().stream().findFirst().map(it -> new Carrier(it.type(), it.key()));
+        return changes(true, before).changes().stream()
+                .map(it -> new Carrier(it.type(), it.key()))
+                .toList();
     }
 
     @Override

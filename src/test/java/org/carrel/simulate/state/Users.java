@@ -133,7 +133,8 @@ final class Users implements Feature {
     }
 
     private void handOver(Node node, UserId from, User heir) throws IOException, InterruptedException {
-        Optional<Carrier> changed = node.changedBy(() -> node.users.handOver(from, heir.name()));
+        Optional<Carrier> changed = node.changedBy(() -> node.users.handOver(from, heir.name())).stream()
+                .findFirst();
         if (changed.isEmpty()) return;
         Optional<Person> removed = withId(new AccountId(changed.get().key()));
         require(
