@@ -60,6 +60,9 @@ final class ReplicaUpdates implements AutoCloseable {
     /// The users whose last transfer ended after the current survey started. The survey may not show that transfer.
     private final Set<Owner> justSent = ConcurrentHashMap.newKeySet();
 
+    /// The users whose home was sent with a lineage that its label does not contain yet.
+    private final Set<Owner> unrecorded = ConcurrentHashMap.newKeySet();
+
     private final Map<Owner, Instant> unprotectedSince = new HashMap<>();
     private final HomeProblems failures = new HomeProblems();
     private final HomeProblems badReplicas = new HomeProblems();
@@ -138,10 +141,13 @@ final class ReplicaUpdates implements AutoCloseable {
 
     private Optional<StoredCopy> writeNextGeneration(StoredCopy home, String writer) throws IOException {
         Lineage lineage = home.label().lineage().orElseGet(() -> Lineage.start(UUID.randomUUID()));
+        if (unrecorded.contains(home.user())) lineage = lineage.unrecorded(writer);
         HomeLabel next = home.label().with(lineage.next(writer));
         if (next.account().isEmpty())
             next = next.with(homes.registry().owners().current(home.user()).orElseThrow());
-        return copies.relabel(home, next) ? Optional.of(home.with(next)) : Optional.empty();
+        if (!copies.relabel(home, next)) return Optional.empty();
+        unrecorded.remove(home.user());
+        return Optional.of(home.with(next));
     }
 
     private void send(StoredCopy checked, String writer, NodeName to) {
@@ -179,7 +185,9 @@ final class ReplicaUpdates implements AutoCloseable {
                     "could not update the label of a home directory user={} cause={}",
                     home.user(),
                     diskFull.toString());
-            return Optional.of(home);
+            unrecorded.add(home.user());
+            return Optional.of(home.with(
+                    home.label().with(home.label().lineage().orElseThrow().unrecorded(writer))));
         }
     }
 

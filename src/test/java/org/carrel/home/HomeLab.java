@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -38,6 +40,7 @@ import org.carrel.port.Node;
 import org.carrel.port.OtherNode;
 import org.carrel.port.ReplicaDesk;
 import org.carrel.port.ReplicaFiles;
+import org.carrel.port.StoredCopies;
 import org.carrel.port.Troubles;
 import org.carrel.port.View;
 import org.carrel.port.ViewBoard;
@@ -88,6 +91,8 @@ final class HomeLab implements AutoCloseable {
         final ViewBoard board = new ViewBoard();
         /// Neither reaches the other nodes nor is reached by them.
         boolean isCutOff;
+        /// The replicator cannot write labels.
+        volatile boolean isDiskFull;
         DiskReserve.Usage freeSpace = () -> 50;
         private Map<SessionId, Session> sessions = Map.of();
 
@@ -106,13 +111,27 @@ final class HomeLab implements AutoCloseable {
             DiskReserve reserve = new DiskReserve(LIMITS.freePercent(), () -> freeSpace.freePercent());
             replicas = new OwnReplicas(
                     homes, id, launcher.copies(), files, disk.resolve("home"), LIMITS, reserve, board, clock);
-            replicator = new Replicator(homes, replicas, launcher.copies(), files, id, LIMITS, board, this::at, clock);
+            replicator =
+                    new Replicator(homes, replicas, copiesOnFillableDisk(), files, id, LIMITS, board, this::at, clock);
             caretaker = new HomeCaretaker(
                     new HomeCaretaker.Parts(
                             name, Optional.of(homes), Optional.of(replicator), users, launcher.copies(), board, clock),
                     Duration.ofDays(1));
             desk = new OwnDesk(homes, launcher.homes().orElseThrow(), launcher.copies(), board, this::at, clock);
             machines.put(name, this);
+        }
+
+        private StoredCopies copiesOnFillableDisk() {
+            return (StoredCopies) Proxy.newProxyInstance(
+                    getClass().getClassLoader(), new Class<?>[] {StoredCopies.class}, (_, method, arguments) -> {
+                        if (isDiskFull && method.getName().equals("relabel"))
+                            throw new IOException("No space left on device");
+                        try {
+                            return method.invoke(launcher.copies(), arguments);
+                        } catch (InvocationTargetException failed) {
+                            throw failed.getCause();
+                        }
+                    });
         }
 
         Node at(NodeName other) throws IOException {

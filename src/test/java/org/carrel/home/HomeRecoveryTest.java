@@ -121,6 +121,32 @@ class HomeRecoveryTest {
     }
 
     @Test
+    void a_backup_does_not_overwrite_files_that_were_replicated_from_a_full_disk() throws Exception {
+        replicated("thesis", "monday");
+        byte[] backup = n1.backUpHome();
+        n1.isDiskFull = true;
+        replicated("chapter2", "new");
+
+        n1 = n1.replaceDisk();
+        n1.restoreHome(backup);
+        lab.settle();
+        assertThat(lab.filesOf(ADA)).containsExactly("from n1/chapter2=new", "thesis=monday");
+    }
+
+    @Test
+    void replication_continues_normally_when_a_full_disk_has_room_again() throws Exception {
+        replicated("thesis", "monday");
+        n1.isDiskFull = true;
+        replicated("thesis", "tuesday");
+        replicated("thesis", "wednesday");
+        n1.isDiskFull = false;
+        Machine holder = replicated("thesis", "thursday");
+        lab.settle();
+        assertThat(HomeLab.files(n1.home())).containsExactly("thesis=thursday");
+        assertThat(holder.replicaDirectory().resolve("files/thesis")).hasContent("thursday");
+    }
+
+    @Test
     void a_home_from_a_backup_that_is_newer_than_the_replica_stays_the_home() throws Exception {
         Machine holder = replicated("thesis", "monday");
         n1.work("thesis", "tuesday");

@@ -51,10 +51,20 @@ public record Lineage(String home, List<Run> runs) {
     }
 
     public Lineage next(String writer) {
+        return writtenBy(writer, generation() + 1);
+    }
+
+    /// The lineage of a replica that was sent while a full disk kept the home from recording a new generation. The
+    /// replica is not newer than the home. But a backup of the home, which may lack its files, does not include it.
+    public Lineage unrecorded(String writer) {
+        return writtenBy(writer + ".u", generation());
+    }
+
+    private Lineage writtenBy(String writer, long generation) {
         List<Run> next = new ArrayList<>(runs);
         if (wasLastWrittenBy(writer)) next.removeLast();
         if (next.size() == MAX_RUNS) next.removeFirst();
-        next.add(new Run(writer, generation() + 1));
+        next.add(new Run(writer, generation));
         return new Lineage(home, next);
     }
 

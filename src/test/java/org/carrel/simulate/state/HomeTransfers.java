@@ -125,11 +125,15 @@ final class HomeTransfers {
     }
 
     private HomeLabel advance(Node node, StoredCopy home) throws IOException {
-        if (node.isFull() && home.label().lineage().isPresent()) return home.label();
         String writer = node.run + "."
                 + node.homes.registry.entry(home.user()).orElseThrow().version();
-        HomeLabel next = home.label()
-                .with(home.label().lineage().orElseGet(this::newLineage).next(writer));
+        Lineage lineage = home.label().lineage().orElseGet(this::newLineage);
+        if (node.isFull() && home.label().lineage().isPresent()) {
+            node.unrecordedHomes.add(home.user());
+            return home.label().with(lineage.unrecorded(writer));
+        }
+        if (node.unrecordedHomes.remove(home.user())) lineage = lineage.unrecorded(writer);
+        HomeLabel next = home.label().with(lineage.next(writer));
         if (next.account().isEmpty()) next = next.with(node.register.idOf((UserId) home.user()));
         node.homeDisk.relabel(home, next);
         return next;

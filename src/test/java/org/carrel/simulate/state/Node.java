@@ -21,6 +21,7 @@ import org.carrel.auth.register.UserRegister;
 import org.carrel.course.CourseStore;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.user.Owner;
 import org.carrel.home.HomeAccess;
 import org.carrel.port.Audit;
 import org.carrel.publish.PublishedAppAccess;
@@ -56,6 +57,7 @@ final class Node {
     HomeAccess homes;
     final HomeDisk homeDisk = new HomeDisk(this::isFull);
     final Set<Node> askedForLocations = new HashSet<>();
+    final Set<Owner> unrecordedHomes = new HashSet<>();
     /// How far this node has followed each other node.
     final Map<Node, Cursor> cursors = new HashMap<>();
 
@@ -88,6 +90,7 @@ final class Node {
         received = (BitSet) saved.clone();
         cursors.clear();
         askedForLocations.clear();
+        unrecordedHomes.clear();
         store = new ReplicatedStore(disk, clock, run, Duration.ZERO);
         // A closed store starts no thread to retry failed writes. `setFull` retries them instead.
         store.close();
