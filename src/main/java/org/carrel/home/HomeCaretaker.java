@@ -86,6 +86,7 @@ public final class HomeCaretaker implements Troubles, AutoCloseable {
     /// One round.
     void look() throws IOException, InterruptedException {
         List<StoredCopy> all = copies.all();
+        local.ifPresent(homes -> homes.formerHomes().update(all));
         Set<Owner> failed = new HashSet<>();
         boolean hasHeldMore = false;
         for (StoredCopy copy : all) {

@@ -37,7 +37,7 @@ public final class LocalHomes implements Homes {
     private final ReentrantReadWriteLock beginning = new ReentrantReadWriteLock();
     private final Set<Owner> arriving = ConcurrentHashMap.newKeySet();
     private final Set<Owner> started = ConcurrentHashMap.newKeySet();
-    private final Set<Owner> formerHomes = ConcurrentHashMap.newKeySet();
+    private final FormerHomes formerHomes = new FormerHomes();
     private final Map<Owner, AccountId> ownersAtStart = new HashMap<>();
 
     /// Create this object before the store receives records from other nodes.
@@ -47,7 +47,7 @@ public final class LocalHomes implements Homes {
         this.keepsFiles = keepsFiles;
         this.gate = new HomeGate(registry);
         registry.stored().entries().forEach((user, entry) -> {
-            if (entry.node().equals(registry.me())) formerHomes.add(user);
+            if (entry.node().equals(registry.me())) formerHomes.noteRecordedAtStart(user);
             entry.account().ifPresent(account -> ownersAtStart.put(user, account));
         });
     }
@@ -185,8 +185,7 @@ public final class LocalHomes implements Homes {
         return users;
     }
 
-    /// Users whose directory on this node is or was their home, although an earlier version left it without a label.
-    Set<Owner> formerHomes() {
+    FormerHomes formerHomes() {
         return formerHomes;
     }
 

@@ -344,7 +344,7 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
             list.learn(isThere, each.getValue().restored());
             for (Replica restored : each.getValue().restored())
                 if (restored.home().equals(homes.me()) && isThere.test(restored.user()))
-                    homes.formerHomes().add(restored.user());
+                    homes.formerHomes().noteRestoredElsewhere(restored.user());
         }
     }
 

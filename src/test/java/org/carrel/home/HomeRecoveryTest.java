@@ -18,6 +18,7 @@ import org.carrel.home.HomeLab.Machine;
 import org.carrel.port.HomeDesk;
 import org.carrel.port.HomeDesk.Answer;
 import org.carrel.port.ReplicaDesk;
+import org.carrel.port.StoredCopies;
 import org.carrel.support.Needs;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -347,5 +348,37 @@ class HomeRecoveryTest {
         assertThat(holder.replica().orElseThrow().label())
                 .as("a newer replica would undo the move")
                 .isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_later_directory_on_the_former_node_of_a_recovered_home_is_left_alone(boolean restarts) throws Exception {
+        replicated("thesis", "dear");
+        n1 = n1.replaceDisk();
+        lab.settle();
+        Path stray = directoryOfAnAppWithoutFiles();
+        if (restarts) n1 = n1.restart();
+        lab.settle();
+        assertThat(stray).exists();
+        assertThat(lab.filesOf(ADA)).containsExactly("thesis=dear");
+    }
+
+    @Test
+    void a_later_directory_on_the_former_node_of_a_moved_home_is_left_alone() throws Exception {
+        replicated("thesis", "dear");
+        n1 = n1.restart();
+        lab.settle();
+        assertThat(lab.node(3).move(true).why()).isEmpty();
+        Path stray = directoryOfAnAppWithoutFiles();
+        lab.settle();
+        assertThat(stray).exists();
+        assertThat(lab.filesOf(ADA)).containsExactly("thesis=dear");
+    }
+
+    private Path directoryOfAnAppWithoutFiles() throws IOException {
+        Path file = Files.writeString(Files.createDirectory(n1.home()).resolve(".cache"), "scratch");
+        StoredCopies copies = n1.launcher.copies();
+        copies.relabel(copies.find(ADA, Kind.HOME), HomeLabel.NONE.with(lab.users.idOf(ADA)));
+        return file;
     }
 }
