@@ -56,16 +56,24 @@ final class HomesDirectory implements StoredCopies {
     private final boolean apart;
     private final FileOwner self;
     private final LocalHomeFiles.Owners owners;
+    private final LocalHomeFiles.Places places;
     private final FileTimeouts timeouts;
     private final HomeLabels labels;
 
     /// @param apart every user has a separate uid
     /// @param self  the uid of this process
-    HomesDirectory(Path homes, boolean apart, FileOwner self, LocalHomeFiles.Owners owners, FileTimeouts timeouts) {
+    HomesDirectory(
+            Path homes,
+            boolean apart,
+            FileOwner self,
+            LocalHomeFiles.Owners owners,
+            LocalHomeFiles.Places places,
+            FileTimeouts timeouts) {
         this.homes = homes;
         this.apart = apart;
         this.self = self;
         this.owners = owners;
+        this.places = places;
         this.timeouts = timeouts;
         this.labels = new HomeLabels(homes);
     }
@@ -293,19 +301,34 @@ final class HomesDirectory implements StoredCopies {
     @Override
     public Optional<String> bringBack(StoredCopy held, Owner user, AccountId account, String folder)
             throws IOException, InterruptedException {
+        Path place = checkedPlace(user);
         try (Unsealed unsealed = unseal(held, user)) {
             Optional<String> result = labels.locked(user, () -> {
                 StoredCopy home = find(user, Kind.HOME);
                 if (home.label().isOfOtherAccountThan(Optional.of(account)))
                     throw new IOException("the home directory of " + user + " belongs to another account");
-                if (home.exists())
-                    return Optional.of(moveInto(homes.resolve(user.value()), unsealed.directory(), folder));
+                if (content(place) != Content.MISSING)
+                    return Optional.of(moveInto(place, unsealed.directory(), folder));
                 install(user, unsealed.directory(), held.label().with(account));
                 return Optional.empty();
             });
             labels.write(name(held), HomeLabel.NONE);
             return result;
         }
+    }
+
+    /// The user's home may have the name of a system account, and the directory with the user's name may then be
+    /// somebody else's home.
+    private Path checkedPlace(Owner user) throws IOException {
+        Path place = places.of(user);
+        if (content(place) == Content.MISSING) {
+            if (place.equals(homes.resolve(user.value()))) return place;
+            throw new IOException(place + ", the home directory of " + user + ", does not exist");
+        }
+        if (apart
+                && (int) Files.getAttribute(place, "unix:uid")
+                        != owners.of(user).uid()) throw new IOException(place + " is not owned by the uid of " + user);
+        return place;
     }
 
     /// Moves `files` into a home as a new folder. A number is added to the name if the name is taken.

@@ -55,7 +55,8 @@ final class LocalUserFiles implements UserFiles {
         this.uids = uids;
         this.accounts = uids.map(kept -> new SessionAccounts(directories.accounts(), kept, directories.homes()));
         this.self = self;
-        this.directory = new HomesDirectory(directories.homes(), uids.isPresent(), self, this::owner, files);
+        this.directory =
+                new HomesDirectory(directories.homes(), uids.isPresent(), self, this::owner, this::place, files);
         this.homes =
                 new LocalHomeFiles(directories.homes(), directory, uids.isPresent(), this::owner, this::place, removal);
         this.replicas = new RsyncReplicas(directory, this::owner);
