@@ -32,11 +32,16 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
 /// A file that cannot be read is reported and does not affect the others.
 /// @param paths    absolute. Symbolic links among them are followed, and paths that do not exist are ignored
 /// @param excluded the files and directories below `paths` that are left out
-public record FilesPart(List<Path> paths, Predicate<Path> excluded) implements Part {
+/// @param secret   a directory that is left out even if one of `paths` or a link leads to it
+public record FilesPart(List<Path> paths, Predicate<Path> excluded, Optional<Path> secret) implements Part {
     private static final int MAX_MISSING = 100;
 
     public FilesPart {
         paths = List.copyOf(paths);
+    }
+
+    public FilesPart(List<Path> paths, Predicate<Path> excluded) {
+        this(paths, excluded, Optional.empty());
     }
 
     @Override
@@ -58,6 +63,7 @@ public record FilesPart(List<Path> paths, Predicate<Path> excluded) implements P
         private final Set<Path> named = Set.copyOf(paths);
         private final Set<Path> written = new HashSet<>();
         private final MissingList missing = new MissingList(MAX_MISSING);
+        private final Optional<Path> realSecret = secret.map(FilesPart::realPath);
         private final byte[] buffer = new byte[64 << 10];
 
         Writing(TarArchiveOutputStream tar) {
@@ -72,7 +78,11 @@ public record FilesPart(List<Path> paths, Predicate<Path> excluded) implements P
                     attempt(path, () -> entry(path, links)).flatMap(entry -> entry);
             if (found.isEmpty()) return;
             TarArchiveEntry entry = found.get();
-            if (entry.isSymbolicLink()) addEmpty(entry);
+            if ((entry.isDirectory() || named.contains(path))
+                    && realSecret.filter(realPath(path)::startsWith).isPresent()) {
+                if (!realSecret.equals(Optional.of(realPath(path))))
+                    missing.add(path + " was not backed up, because it is in the directory of the cluster key");
+            } else if (entry.isSymbolicLink()) addEmpty(entry);
             else if (entry.isDirectory()) directory(path, entry);
             else file(path, entry, links);
         }
@@ -137,6 +147,14 @@ public record FilesPart(List<Path> paths, Predicate<Path> excluded) implements P
                 missing.add(describe(path, failed));
                 return Optional.empty();
             }
+        }
+    }
+
+    private static Path realPath(Path path) {
+        try {
+            return path.toRealPath();
+        } catch (IOException unreadable) {
+            return path;
         }
     }
 

@@ -101,9 +101,9 @@ final class AppsDirectory {
                 : new AppReader(kinds, hosts, containers).read(id, new SectionReader(tree, "", own), child, given);
         SettingsReport report = own.report();
         findings.addAll(report);
-        // The directory may be a symbolic link, and its settings may name files outside of it.
+        // The directory may be a symbolic link. The paths that its settings name are not recorded, because a backup
+        // follows recorded paths, and the app's author could name any path.
         findings.addFile(child);
-        own.files().forEach(findings::addFile);
         return report.hasErrors() ? Optional.empty() : app;
     }
 

@@ -9,6 +9,7 @@ import java.nio.file.PathMatcher;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.carrel.backup.FilesPart;
@@ -45,13 +46,15 @@ final class BackupScope {
             .toList();
 
     private final Path state;
+    private final Path clusterKey;
     /// The settings may place these inside the state directory or inside an app's directory.
     private final Set<Path> excludedDirectories = new HashSet<>();
 
     BackupScope(Settings settings) {
         state = settings.stateDirectory();
         // The cluster key must never be sent to another node; see `KeyPart`.
-        excludedDirectories.add(settings.cluster().key());
+        clusterKey = settings.cluster().key();
+        excludedDirectories.add(clusterKey);
         excludedDirectories.add(settings.runDirectory());
         settings.sharedHomes().ifPresent(excludedDirectories::add);
         settings.backup().ifPresent(backup -> excludedDirectories.add(backup.to()));
@@ -61,7 +64,8 @@ final class BackupScope {
     FilesPart files(Collection<Path> named) throws IOException {
         // Listing the entries one by one makes the backup follow those that are links to another disk.
         Stream<Path> ofState = stateEntries().stream().filter(path -> !isExcluded(path));
-        return new FilesPart(Stream.concat(named.stream(), ofState).sorted().toList(), this::isExcluded);
+        return new FilesPart(
+                Stream.concat(named.stream(), ofState).sorted().toList(), this::isExcluded, Optional.of(clusterKey));
     }
 
     private List<Path> stateEntries() throws IOException {

@@ -26,6 +26,8 @@ import org.carrel.config.Settings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Which files of a node are in its backup.
 class BackupScopeTest {
@@ -166,5 +168,28 @@ class BackupScopeTest {
             if (!entry.isDirectory() && !entry.isSymbolicLink())
                 names.add(directory.relativize(Path.of("/" + entry.getName())).toString());
         return names;
+    }
+
+    @Test
+    void the_cluster_key_is_left_out_when_a_named_path_or_a_link_leads_to_it() throws Exception {
+        write("disk/site/app.R", "disk/site/key/ca.key");
+        Files.createSymbolicLink(directory.resolve("site"), directory.resolve("disk/site"));
+        Files.createSymbolicLink(
+                Files.createDirectories(directory.resolve("state")).resolve("key"), directory.resolve("disk/site/key"));
+        start("""
+                cluster: {key: disk/site/key}
+                apps: {site: {kind: shiny, path: site}}
+                """);
+        assertThat(backedUp()).containsExactlyInAnyOrder("carrel.yaml", "site/app.R");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"../../private", "link"})
+    void an_app_in_the_apps_directory_cannot_add_other_files_to_the_backup(String source) throws Exception {
+        write("apps/tides/app.R", "private/secret");
+        Files.createSymbolicLink(directory.resolve("apps/tides/link"), directory.resolve("private"));
+        start("");
+        Files.writeString(directory.resolve("apps/tides/carrel.yaml"), "source: " + source + "\n");
+        assertThat(backedUp()).containsExactlyInAnyOrder("carrel.yaml", "apps/tides/app.R", "apps/tides/carrel.yaml");
     }
 }
