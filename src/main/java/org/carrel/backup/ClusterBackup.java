@@ -30,6 +30,7 @@ import org.carrel.domain.backup.Completeness;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.UserId;
 import org.carrel.file.OutgoingBytes;
 import org.carrel.port.BackupDesk.Content;
 import org.carrel.port.NodeFacts;
@@ -102,6 +103,8 @@ public final class ClusterBackup implements BackupCalendar.Writer {
             for (Map.Entry<NodeName, Content> node : contents.entrySet())
                 addNode(node.getKey(), node.getValue().parts());
             reportHomesMovedSince(atStart);
+            for (Map.Entry<NodeName, Content> node : contents.entrySet())
+                if (!node.getValue().sharedHomes()) reportAbsentHomes(node.getKey(), node.getValue(), atStart);
             BackupOutcome outcome = outcome();
             add(Archive.END, Json.bytes(new End(complete, outcome.missing())));
             tar.finish();
@@ -218,6 +221,47 @@ public final class ClusterBackup implements BackupCalendar.Writer {
             });
             outside.forEach((node, users) -> missingParts.add("the home directories of " + names(users)
                     + " were not backed up, because they are on a node that could not be backed up: " + node));
+        }
+
+        /// A location can lack a directory because the user's first session never started. So an absent home counts
+        /// only if its node knows that it existed, or if most homes of that node are absent, as on a new disk.
+        private void reportAbsentHomes(NodeName node, Content content, HomeLocations atStart)
+                throws InterruptedException {
+            HomeLocations now = locations.get();
+            List<Owner> recorded = atStart.entries().keySet().stream()
+                    .filter(user -> user instanceof UserId && atStart.of(user).equals(Optional.of(node)))
+                    .filter(user -> now.of(user).equals(Optional.of(node)))
+                    .toList();
+            Set<String> announced = Set.copyOf(content.parts());
+            List<Owner> absent = new ArrayList<>();
+            for (Owner user : recorded) {
+                String part = PartNames.home(user);
+                if (announced.contains(part)) continue;
+                try {
+                    if (isEmpty(node, part)) absent.add(user);
+                } catch (IOException failed) {
+                    reportPart(node, part, String.valueOf(failed.getMessage()));
+                    if (!responds(node)) return;
+                }
+            }
+            if (absent.size() * 2 > recorded.size())
+                missingParts.add("the home directories of " + names(absent)
+                        + " were not backed up, because they are missing on " + node);
+        }
+
+        /// Reads the whole part, so that the node can close it. The home of a system account may have been announced
+        /// under the account's name.
+        private boolean isEmpty(NodeName node, String part) throws IOException, InterruptedException {
+            PartDownload download = new PartDownload(nodes.at(node).backup(), part);
+            boolean isEmpty = true;
+            while (true)
+                switch (download.next()) {
+                    case PartDownload.Next.Failed(var cause) -> throw new IOException(cause);
+                    case PartDownload.Next.Received(var _, var piece) -> {
+                        isEmpty &= piece.bytes().length == 0;
+                        if (piece.last()) return isEmpty;
+                    }
+                }
         }
 
         /// Such a home may have left its old node before that node was read, and its new node did not announce it.

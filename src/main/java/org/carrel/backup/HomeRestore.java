@@ -24,6 +24,7 @@ import org.carrel.port.HomeFiles;
 /// `restoreOutdated` and `restoreCurrent`. A single node needs only the last one.
 public final class HomeRestore {
     private final HomeFiles files;
+    private final RestoredOwners owners;
     private final Map<Owner, HomeChoice> choices;
     private final Set<Owner> inUse;
     private final Set<Owner> existing;
@@ -60,8 +61,10 @@ public final class HomeRestore {
 
     /// @param choices a user without an entry has only one directory in the backup
     /// @param inUse   the users whose homes on this machine are newer than the backup and must stay
-    public HomeRestore(HomeFiles files, Map<Owner, HomeChoice> choices, Set<Owner> inUse) throws IOException {
+    public HomeRestore(HomeFiles files, RestoredOwners owners, Map<Owner, HomeChoice> choices, Set<Owner> inUse)
+            throws IOException {
         this.files = files;
+        this.owners = owners;
         this.choices = Map.copyOf(choices);
         this.inUse = Set.copyOf(inUse);
         this.existing = new HashSet<>(files.present());
@@ -87,6 +90,7 @@ public final class HomeRestore {
         if (inUse.contains(owner)) kept.add(owner);
         else {
             unpack(owner, tar);
+            owners.label(owner);
             restored++;
         }
     }

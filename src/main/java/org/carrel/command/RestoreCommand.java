@@ -116,10 +116,14 @@ public final class RestoreCommand implements Callable<Integer> {
                             .from()
                             .map(from -> "the directory from node " + from + ", which was not the current home.")
                             .orElse("the directory that was on this machine before the restore."));
-        if (result.replaced() > 0)
-            System.out.println(result.replaced()
+        if (result.files().replaced() > 0)
+            System.out.println(result.files().replaced()
                     + " existing files were replaced. The old versions were kept with the suffix " + result.suffix()
                     + ".");
+        for (Path link : result.files().refused())
+            System.out.println("The files below " + link + " were not restored, because it is a symbolic link that"
+                    + " belongs to another user. Remove the link, or make root its owner with `chown -h`, and"
+                    + " restore again.");
         System.out.println("Next: check the addresses in " + node.settings()
                 + ", and install R and any other software that the apps need. Then start"
                 + " Carrel with `systemctl start carrel` or with: carrel up --config " + node.settings());

@@ -7,6 +7,7 @@ import java.time.InstantSource;
 import java.util.List;
 import org.carrel.auth.register.UserRegister;
 import org.carrel.domain.user.RegisteredUser;
+import org.carrel.port.Accounts;
 import org.carrel.store.DirectoryDisk;
 import org.carrel.store.ReadOnlyDisk;
 import org.carrel.store.ReplicatedStore;
@@ -17,11 +18,22 @@ public final class StoredUsers {
 
     public static List<RegisteredUser> read(Path stateDirectory, Path storeDirectory) throws IOException {
         InstantSource clock = InstantSource.system();
-        try (ReplicatedStore store = new ReplicatedStore(
-                new ReadOnlyDisk(new DirectoryDisk(storeDirectory)), clock, "reader", Duration.ZERO)) {
+        try (ReplicatedStore store = open(storeDirectory, clock)) {
             UserRegister register = new UserRegister(store, clock);
             new LegacyUsers(store, register).importFiles(stateDirectory);
             return register.list();
         }
+    }
+
+    /// The accounts in the store, without those that are only in the files of an earlier version.
+    public static Accounts accounts(Path storeDirectory) throws IOException {
+        InstantSource clock = InstantSource.system();
+        try (ReplicatedStore store = open(storeDirectory, clock)) {
+            return new UserRegister(store, clock);
+        }
+    }
+
+    private static ReplicatedStore open(Path directory, InstantSource clock) throws IOException {
+        return new ReplicatedStore(new ReadOnlyDisk(new DirectoryDisk(directory)), clock, "reader", Duration.ZERO);
     }
 }

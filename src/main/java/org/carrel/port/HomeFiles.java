@@ -16,6 +16,7 @@ public interface HomeFiles {
     /// The same for a backup, while the user may be working. A file that changes meanwhile is included as it was read,
     /// and is named in the log. A file that cannot be read is left out.
     /// @return a message for each file that was left out; the list is shortened if there are many
+    /// @throws IOException also if the home is a symbolic link, or if it existed and is missing now
     List<String> packInUse(Owner user, OutputStream to) throws IOException, InterruptedException;
 
     /// Who has a home here.

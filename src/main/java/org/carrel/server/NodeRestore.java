@@ -24,6 +24,7 @@ import org.carrel.backup.FilesRestore;
 import org.carrel.backup.HomeRestore;
 import org.carrel.backup.KeyPart;
 import org.carrel.backup.PartNames;
+import org.carrel.backup.RestoredOwners;
 import org.carrel.config.Configuration;
 import org.carrel.config.Configuration.Loaded;
 import org.carrel.config.Settings;
@@ -34,6 +35,8 @@ import org.carrel.home.HomeRecord;
 import org.carrel.home.HomeRegistry;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.ledger.Books;
+import org.carrel.legacy.StoredUsers;
+import org.carrel.port.Accounts;
 import org.carrel.port.HomeFiles;
 import org.carrel.trust.ClusterKey;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +53,7 @@ public final class NodeRestore implements AutoCloseable {
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
     private final OfNode node;
+    private final Instant made;
     private final Set<NodeName> others;
     private final Map<String, Whole> completeParts;
     private final boolean keepSettings;
@@ -62,12 +66,11 @@ public final class NodeRestore implements AutoCloseable {
     private @Nullable ProcessLauncher launcher;
     private @Nullable HomeRestore homes;
     private boolean hasSessions;
-    private int replaced;
+    private FilesRestore.Result restoredFiles = new FilesRestore.Result(0, List.of());
 
-    /// @param replaced       the number of existing files that differed from the backup
-    /// @param suffix         what was appended to the names of those files
+    /// @param suffix         what was appended to the names of existing files that differed from the backup
     /// @param homesDirectory where the homes are, including those that were set aside
-    public record Result(HomeRestore.Result homes, int replaced, String suffix, Path homesDirectory) {}
+    public record Result(HomeRestore.Result homes, FilesRestore.Result files, String suffix, Path homesDirectory) {}
 
     /// Provides the decrypted archive for each pass, and closes it after the restore.
     public interface Source {
@@ -84,6 +87,7 @@ public final class NodeRestore implements AutoCloseable {
     public NodeRestore(Checked archive, OfNode node, Set<NodeName> others, boolean keepSettings, KindRegistry plugIns) {
         this.keepSettings = keepSettings;
         this.node = node;
+        this.made = archive.manifest().made();
         this.others = others.stream()
                 .filter(other -> !other.value().equals(node.name()))
                 .collect(Collectors.toSet());
@@ -110,7 +114,7 @@ public final class NodeRestore implements AutoCloseable {
         }
         return new Result(
                 homes == null ? HomeRestore.Result.NOTHING : homes.result(),
-                replaced,
+                restoredFiles,
                 suffix,
                 Launchers.directories(restored()).homes());
     }
@@ -162,7 +166,12 @@ public final class NodeRestore implements AutoCloseable {
                     StateDirectory.STORE.in(state).resolve(HomeRecord.TYPE.name() + ".jsonl")));
         if (keepSettings) kept.add(Path.of(node.settings()));
         kept.removeIf(Files::notExists);
-        replaced = new FilesRestore(path -> kept.stream().anyMatch(path::startsWith), suffix, Privileges.isRoot())
+        Set<Integer> trusted = trustedUids(state);
+        restoredFiles = new FilesRestore(
+                        path -> kept.stream().anyMatch(path::startsWith),
+                        suffix,
+                        Privileges.isRoot(),
+                        trusted::contains)
                 .put(from);
         settings = load();
         Path ledger = Launchers.ledgerDirectory(settings);
@@ -172,6 +181,14 @@ public final class NodeRestore implements AutoCloseable {
             Files.createDirectories(directory.resolveSibling(""));
             ClusterKey.put(directory, key.get().files());
         }
+    }
+
+    /// Root, the user who runs the restore, and the user that Carrel has run as on this machine.
+    private static Set<Integer> trustedUids(Path state) throws IOException {
+        Set<Integer> uids = new HashSet<>(List.of(0, Privileges.uid()));
+        Path agent = StateDirectory.AGENT.in(state);
+        if (Files.exists(agent)) uids.add((int) Files.getAttribute(agent, "unix:uid"));
+        return uids;
     }
 
     private static boolean hasEntries(Path directory) throws IOException {
@@ -216,6 +233,7 @@ public final class NodeRestore implements AutoCloseable {
         if (homes != null) return homes;
         Settings here = restored();
         HomeLocations locations = HomeSide.storedLocations(here);
+        Accounts accounts = StoredUsers.accounts(StateDirectory.STORE.in(here));
         launchers = Launchers.begin(Optional.empty(), here, Launchers.uids(here));
         launchers.giveUpRoot(here);
         launcher = launchers.launcher();
@@ -223,7 +241,8 @@ public final class NodeRestore implements AutoCloseable {
         Set<Owner> inUse = new HashSet<>(hasSessions ? files.present() : List.of());
         // A directory on this machine is not the user's home if the home is on one of the other nodes.
         inUse.removeIf(owner -> locations.of(owner).filter(others::contains).isPresent());
-        homes = new HomeRestore(files, survey.choose(locations), inUse);
+        homes = new HomeRestore(
+                files, new RestoredOwners(launcher.copies(), accounts, made), survey.choose(locations), inUse);
         return homes;
     }
 

@@ -63,7 +63,7 @@ class ArchiveTest {
                 opened.add(name);
                 whenOpened.run();
                 return to -> {
-                    to.write(parts.get(name));
+                    to.write(parts.getOrDefault(name, new byte[0]));
                     if (isDown || broken.contains(name)) throw new IOException("the disk broke");
                     return name.equals("files.tar") ? unreadable : List.of();
                 };
@@ -198,5 +198,29 @@ class ArchiveTest {
         changed[archive.length / 2] ^= 1;
         assertThatThrownBy(() -> Archive.check(new ByteArrayInputStream(changed)))
                 .isInstanceOf(IOException.class);
+    }
+
+    private void recordHomes(String... users) {
+        unreadable = List.of();
+        for (String user : users) book = book.with(new UserId(user), new HomeLocations.Entry(NODE, 1));
+    }
+
+    @Test
+    void a_node_that_has_lost_its_homes_makes_the_backup_incomplete() throws Exception {
+        recordHomes("ada", "eve", "fay");
+        List<String> missing = new ArrayList<>();
+        backup(missing);
+        assertThat(completeness).isEqualTo(Completeness.PARTS_MISSING);
+        assertThat(missing).singleElement().asString().contains("of eve, fay", "missing on " + NODE);
+    }
+
+    @Test
+    void a_single_absent_home_counts_only_if_its_node_knows_that_it_existed() throws Exception {
+        recordHomes("ada", "ben", "eve");
+        backup(new ArrayList<>());
+        assertThat(completeness).isEqualTo(Completeness.COMPLETE);
+        broken.add("homes/eve.tar");
+        backup(new ArrayList<>());
+        assertThat(completeness).isEqualTo(Completeness.PARTS_MISSING);
     }
 }

@@ -43,8 +43,8 @@ class FilesPartTest {
     void files_come_back_with_names_rights_and_links() throws IOException {
         byte[] tar = packed();
         Files.move(apps, directory.resolve("before"));
-        FilesRestore restore = new FilesRestore(path -> false, ".old", false);
-        assertThat(restore.put(new ByteArrayInputStream(tar))).isZero();
+        FilesRestore restore = new FilesRestore(path -> false, ".old", false, _ -> true);
+        assertThat(restore.put(new ByteArrayInputStream(tar)).replaced()).isZero();
         assertThat(apps.resolve(LONG + "/päge.R")).hasContent("shiny::runApp()\n");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(apps.resolve("run"))))
                 .isEqualTo("rwx--x---");
@@ -56,7 +56,9 @@ class FilesPartTest {
     void another_file_that_is_there_is_kept_under_a_longer_name() throws IOException {
         byte[] tar = packed();
         Files.writeString(apps.resolve("run"), "newer");
-        assertThat(new FilesRestore(path -> false, ".old", false).put(new ByteArrayInputStream(tar)))
+        assertThat(new FilesRestore(path -> false, ".old", false, _ -> true)
+                        .put(new ByteArrayInputStream(tar))
+                        .replaced())
                 .isEqualTo(1);
         assertThat(apps.resolve("run")).hasContent("#!/bin/sh\n");
         assertThat(apps.resolve("run.old")).hasContent("newer");
@@ -67,7 +69,7 @@ class FilesPartTest {
     void what_is_to_stay_stays() throws IOException {
         byte[] tar = packed();
         Files.writeString(apps.resolve("run"), "newer");
-        new FilesRestore(path -> path.startsWith(apps), ".old", false).put(new ByteArrayInputStream(tar));
+        new FilesRestore(path -> path.startsWith(apps), ".old", false, _ -> true).put(new ByteArrayInputStream(tar));
         assertThat(apps.resolve("run")).hasContent("newer");
     }
 
@@ -81,7 +83,7 @@ class FilesPartTest {
                 .asString()
                 .startsWith("could not read " + loop);
         Files.delete(apps.resolve("run"));
-        new FilesRestore(_ -> false, ".old", false).put(new ByteArrayInputStream(tar.toByteArray()));
+        new FilesRestore(_ -> false, ".old", false, _ -> true).put(new ByteArrayInputStream(tar.toByteArray()));
         assertThat(apps.resolve("run")).hasContent("#!/bin/sh\n");
     }
 
@@ -95,5 +97,22 @@ class FilesPartTest {
         String said = new String(tar.getInputStream().readAllBytes());
         assertThat(tar.waitFor()).as(said).isZero();
         assertThat(said.lines()).hasSize(5).anyMatch(line -> line.endsWith("/link"));
+    }
+
+    @Test
+    void a_restore_follows_only_trusted_links() throws IOException {
+        byte[] tar = packed();
+        Path elsewhere = Files.createDirectory(directory.resolve("elsewhere"));
+        Files.move(apps.resolve(LONG), directory.resolve("before"));
+        Path link = Files.createSymbolicLink(apps.resolve(LONG), elsewhere);
+        Files.delete(apps.resolve("run"));
+        FilesRestore.Result result =
+                new FilesRestore(_ -> false, ".old", false, _ -> false).put(new ByteArrayInputStream(tar));
+        assertThat(result.refused()).containsExactly(link);
+        assertThat(elsewhere).isEmptyDirectory();
+        assertThat(apps.resolve("run")).exists();
+
+        new FilesRestore(_ -> false, ".old", false, _ -> true).put(new ByteArrayInputStream(tar));
+        assertThat(elsewhere.resolve("päge.R")).exists();
     }
 }

@@ -1,6 +1,7 @@
 package org.carrel.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -8,21 +9,32 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.carrel.backup.HomeRestore.SetAside;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.Lineage;
+import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.process.Directories;
 import org.carrel.launch.process.ProcessLauncher;
+import org.carrel.port.Accounts;
 import org.carrel.port.HomeFiles;
+import org.carrel.port.StoredCopies;
+import org.carrel.support.AuthNode;
+import org.carrel.support.TestClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,6 +53,8 @@ class HomeRestoreTest {
     private ProcessLauncher launcher;
     private HomeFiles files;
     private Path home;
+    private Accounts accounts = Accounts.BY_NAME;
+    private Instant made = Instant.EPOCH;
 
     @BeforeEach
     void open() throws IOException {
@@ -113,7 +127,8 @@ class HomeRestoreTest {
     private HomeRestore.Result restore(HomeLocations locations, Set<Owner> inUse) throws Exception {
         HomeRestore.Survey survey = new HomeRestore.Survey();
         for (NodeName node : backup.keySet()) survey.add(node, ADA, backup.get(node).length, tar(node));
-        HomeRestore restore = new HomeRestore(files, survey.choose(locations), inUse);
+        HomeRestore restore = new HomeRestore(
+                files, new RestoredOwners(launcher.copies(), accounts, made), survey.choose(locations), inUse);
         if (restore.hasOutdated()) for (NodeName node : backup.keySet()) restore.restoreOutdated(node, ADA, tar(node));
         for (NodeName node : backup.keySet()) restore.restoreCurrent(node, ADA, tar(node));
         return restore.result();
@@ -130,5 +145,34 @@ class HomeRestoreTest {
                     .toList()) texts.add(Files.readString(directory.resolve("file")));
         }
         return texts;
+    }
+
+    @Test
+    void a_home_that_is_lost_or_is_a_link_cannot_be_packed() throws Exception {
+        ByteArrayOutputStream tar = new ByteArrayOutputStream();
+        assertThat(files.packInUse(ADA, tar)).as("never created").isEmpty();
+        Files.createSymbolicLink(home, state);
+        assertThatThrownBy(() -> files.packInUse(ADA, tar)).hasMessageContaining("symbolic link");
+        Files.delete(home);
+        StoredCopies copies = launcher.copies();
+        copies.relabel(copies.find(ADA, Kind.HOME), HomeLabel.NONE.with(Lineage.start(UUID.randomUUID())));
+        assertThatThrownBy(() -> files.packInUse(ADA, tar)).hasMessageContaining("is missing");
+    }
+
+    @Test
+    void a_home_without_a_label_does_not_go_to_a_newcomer_with_the_same_name() throws Exception {
+        TestClock clock = new TestClock();
+        AuthNode node = new AuthNode(state.resolve("auth"), clock);
+        UserId ada = new UserId("ada");
+        node.register.noteUsed(List.of(ada));
+        AccountId former = node.register.idOf(ada);
+        backUp("n1", "thesis");
+        made = clock.instant();
+        clock.advance(Duration.ofDays(1));
+        node.users.add(ada, Optional.empty(), Set.of());
+        accounts = node.register;
+        restore(recordedOn("n1"), Set.of());
+        assertThat(launcher.copies().find(ADA, Kind.HOME).label().account()).contains(former);
+        assertThat(accounts.owns(ada, former)).isFalse();
     }
 }

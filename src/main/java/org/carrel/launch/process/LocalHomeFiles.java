@@ -156,7 +156,11 @@ final class LocalHomeFiles implements HomeFiles {
     @Override
     public List<String> packInUse(Owner user, OutputStream to) throws IOException, InterruptedException {
         Path home = at(user);
-        if (!Files.isDirectory(home, LinkOption.NOFOLLOW_LINKS)) return List.of();
+        if (Files.isSymbolicLink(home)) throw new IOException(home + " is a symbolic link, which is not followed");
+        if (!Files.isDirectory(home, LinkOption.NOFOLLOW_LINKS)) {
+            if (directory.labels().read(user.value()).lineage().isEmpty()) return List.of();
+            throw new IOException("the home directory " + home + " is missing");
+        }
         LabelHeader.write(directory.labels().read(user.value()), to);
         UnreadableFiles unreadable = new UnreadableFiles();
         List<String> arguments =
