@@ -178,7 +178,7 @@ final class AppReader {
             section.error(
                     "choices",
                     "cannot be used for a service or for an app with the `rserver` setting, because"
-                            + " Carrel does not start a separate process for each user of such apps");
+                            + " Carrel does not start a separate process for each user in those cases");
         for (String key : List.of("choices", "gpus"))
             if (section.has(key) && !isOnesOwn)
                 section.error(
@@ -239,7 +239,7 @@ final class AppReader {
             section.warning(
                     "pool",
                     "refers to the pool \"" + SettingsTree.shown(pool.get())
-                            + "\", which is not in this file; the pool must be defined on another node"
+                            + "\", which is not in this file; check that the pool is defined on another node"
                             + Suggestion.hint(pool.get(), names));
         MachineApp app = new MachineApp(
                 id,
@@ -431,8 +431,8 @@ final class AppReader {
         if (!section.has("users") && !section.has("groups"))
             section.warning(
                     "tls-port",
-                    "refuses all connections until you set `users` or `groups` for the app."
-                            + " Access must be restricted because a connected client can run any R code");
+                    "refuses all connections until you set `users` or `groups` for the app. This"
+                            + " restriction is required because a connected client can run any R code");
         if (clients.isPresent() && !Files.isRegularFile(Path.of(clients.get())))
             section.warning("client-ca", "is not a file: " + clients.get());
         return Optional.of(new FrontRules.Encrypted(port, clients));

@@ -162,7 +162,7 @@ public final class Check {
             if (isRegistryEmpty(settings))
                 findings.warning(
                         sourcePosition,
-                        "there are no users yet, so signing in is possible only through an"
+                        "there are no users yet, so people can sign in only through an"
                                 + " identity provider; add a user with: carrel user add NAME");
         } else {
             for (App app : apps)
@@ -177,8 +177,8 @@ public final class Check {
             else
                 findings.warning(
                         sourcePosition,
-                        closed.sentence() + "; until these permissions are fixed, Carrel does not see changes to the"
-                                + " users file. Carrel also fixes the permissions each time it starts");
+                        closed.sentence() + "; until these permissions are fixed, Carrel does not see changes to"
+                                + " the users file. Restarting Carrel also fixes the permissions");
         });
     }
 
@@ -214,8 +214,8 @@ public final class Check {
         findings.warning(
                 sourcePosition,
                 "apps." + app + " is restricted to " + String.join(", ", named)
-                        + ", but nobody in the users file matches. Only administrators can start the app,"
-                        + " unless a matching user comes from another source, such as an identity provider");
+                        + ", but that does not include anyone in the users file. Only administrators can start"
+                        + " the app until an allowed user is added, for example by an identity provider");
     }
 
     /// Its servers may only be away for a while, so nothing here is an error.

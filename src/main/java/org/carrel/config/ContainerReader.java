@@ -82,8 +82,9 @@ final class ContainerReader {
         wrong.ifPresent(name -> section.error(
                 "labels",
                 "contains the invalid label \"" + SettingsTree.shown(name)
-                        + "\"; label names cannot contain spaces or `=`. Each value must be a single line. "
-                        + Container.OUR_LABELS + " is reserved for Carrel"));
+                        + "\"; label names cannot contain spaces or `=`. Each"
+                        + " value must be a single line. The prefix " + Container.OUR_LABELS
+                        + " is reserved for Carrel"));
         return tooMany || wrong.isPresent() ? Optional.empty() : Optional.of(labels);
     }
 

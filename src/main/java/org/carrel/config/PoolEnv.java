@@ -144,8 +144,8 @@ public final class PoolEnv {
         if (!parts.matches() || parts.group(1).equals("https"))
             note(
                     "ROUTE_TO_REPLACE",
-                    "was not imported: Carrel connects to pool machines over plain HTTP,"
-                            + " at the path /. The pool's `web` setting specifies the port");
+                    "was not imported: Carrel always connects to pool machines over plain HTTP and"
+                            + " uses the root path (/). The pool's `web` setting specifies the port");
         else yaml.value("web", Optional.ofNullable(parts.group(2)).orElse("80"));
     }
 
@@ -159,8 +159,8 @@ public final class PoolEnv {
         yaml.comment("min-free: " + minFree.get());
         note(
                 "MIN_FREE_INSTANCES",
-                "has no effect until Carrel is installed in the machine image. Until then,"
-                        + " machines are launched on demand; see the comment in the new settings file");
+                "has no effect until Carrel is installed in the machine image. Until then, machines are"
+                        + " launched on demand. For instructions, see the comment in the new settings file");
     }
 
     private void idle(YamlText yaml) {

@@ -26,8 +26,8 @@ final class PortalReader {
         if (logo.isPresent() && Logos.at(logo.get()).isEmpty())
             section.warning(
                     "logo",
-                    "must be a readable file of at most 512K, but " + logo.get()
-                            + " is not; until this is fixed, pages show the Carrel logo");
+                    "must be a readable file of at most 512K; check the file " + logo.get()
+                            + ". Until this is fixed, pages show the Carrel logo");
         Branding branding = new Branding(
                 section.value("name", text -> text(text, 1, Branding.NAME_MOST)).orElse(usual.name()),
                 logo.map(Path::toString),

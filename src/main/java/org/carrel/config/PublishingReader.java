@@ -48,7 +48,8 @@ final class PublishingReader {
     private static String repository(String text) {
         String address = text.startsWith("/") ? "file://" + text : text;
         if (!REPOSITORY.matcher(address).matches())
-            throw new IllegalArgumentException("must be an absolute path, or a URL without a user name or password");
+            throw new IllegalArgumentException(
+                    "must be an absolute path, or a URL. The URL must not contain a user name or password");
         return address.replaceFirst("/+$", "");
     }
 }

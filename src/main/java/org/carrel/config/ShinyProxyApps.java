@@ -208,7 +208,7 @@ final class ShinyProxyApps {
                         + (image.isEmpty()
                                 ? "this file does not specify an image"
                                 : "\"" + SettingsTree.shown(image)
-                                        + "\" is not a valid image name, or it refers to a value that this file does not define"));
+                                        + "\" is not a valid image name. Check the name for typos and undefined variables"));
         if (!image.isEmpty()) yaml.comment("image: " + SettingsTree.shown(image));
         yaml.value("image", ContainerReader.TO_BE_COMPLETED + id);
     }
@@ -257,8 +257,8 @@ final class ShinyProxyApps {
             notes.add(
                     target,
                     "`target-path` was not imported: the app receives request paths that start at /. The"
-                            + " public prefix is sent in the X-Forwarded-Prefix header. If the app does not support this"
-                            + " header (Jupyter does not), set sessions.domain to give each session its own host name");
+                            + " public prefix is sent in the X-Forwarded-Prefix header. For an app that ignores this"
+                            + " header, such as Jupyter, set sessions.domain to give each session its own host name");
         return volumes.stream().anyMatch(volume -> volume.contains("{user}"));
     }
 
@@ -274,9 +274,9 @@ final class ShinyProxyApps {
             else if (!Container.isLabel(name, text) || labels.size() == Container.LABELS_MOST)
                 notes.add(
                         value.where(),
-                        "the label " + SettingsTree.shown(name) + " was not imported: either the app has more than "
+                        "the label " + SettingsTree.shown(name) + " was not imported: an app can have at most "
                                 + Container.LABELS_MOST
-                                + " labels or this label is invalid. Label names cannot contain spaces");
+                                + " labels, and each label must be valid (for example, label names cannot contain spaces)");
             else labels.put(name, text);
         });
         return labels;
@@ -359,9 +359,9 @@ final class ShinyProxyApps {
         if (usual.anybody())
             notes.add(
                     limited.get(),
-                    "this access rule did not work in ShinyProxy, because authentication was turned off. In"
-                            + " that case, ShinyProxy 3.1 and earlier allow everyone to use the app, and later versions"
-                            + " allow no one. Carrel enforces the rule. To open the app to everyone, set visitors: true");
+                    "Carrel enforces this access rule, so users must sign in. To open the app to everyone, set"
+                            + " visitors: true. The rule did not work in ShinyProxy, because authentication was turned"
+                            + " off (ShinyProxy 3.1 and earlier allowed everyone, and later versions allowed no one)");
         if (users.isEmpty() && named.isEmpty()) {
             yaml.list("groups", List.of(ADMIN));
             notes.add(
@@ -380,8 +380,9 @@ final class ShinyProxyApps {
                 notes.add(
                         text.where(),
                         "the " + what + " \"" + SettingsTree.shown(text.value())
-                                + "\" can no longer start this app, because the name is not valid in Carrel. Choose a name"
-                                + " of 1 to 64 characters (letters, digits and _ . @ -). The name must start with a letter");
+                                + "\" can no longer start this app, because the name is not valid in Carrel. Rename the "
+                                + what + ", using 1 to 64 characters (letters, digits and _"
+                                + " . @ -). The name must start with a letter");
         }
         return named;
     }
@@ -404,8 +405,8 @@ final class ShinyProxyApps {
             else if (text.contains("#{") || text.contains("${"))
                 notes.add(
                         value.where(),
-                        "this variable was not imported: it refers to a value that this file does not"
-                                + " define; add the variable and its actual value to the app's `env` setting");
+                        "this variable was not imported: it contains an expression or placeholder that could not"
+                                + " be resolved; add the variable and its actual value to the app's `env` setting");
             else if (!AppReader.isVariable(name))
                 notes.add(
                         value.where(),

@@ -45,8 +45,8 @@ public final class ShinyProxyFile {
             Map.entry("store-mode", ""),
             Map.entry(
                     "seat-wait-time",
-                    "was not imported: when the app has no free capacity, users wait"
-                            + " in a queue and keep their place while their page is open"),
+                    "was not imported: when the app has no free capacity, users wait in a"
+                            + " queue. They keep their place as long as they keep the page open"),
             Map.entry(
                     "logo-url",
                     "was not imported: put the image next to the new"
@@ -82,7 +82,8 @@ public final class ShinyProxyFile {
             Map.entry("realm-id", "is not supported: SHINYPROXY_REALM_ID is not set for apps"),
             Map.entry(
                     "same-site-cookie",
-                    "is not configurable: cookies are not sent when another site embeds a page in a frame"),
+                    "is not configurable: browsers do not send Carrel's cookies"
+                            + " when another site embeds a Carrel page in a frame"),
             Map.entry("api-security", "is not configurable: pages on other sites cannot call the API"));
 
     private static final Map<String, String> DOCKER = Map.of(
@@ -288,7 +289,7 @@ public final class ShinyProxyFile {
                 notes.add(
                         users,
                         "the users list was not imported, because ShinyProxy"
-                                + " ignores the list when the file sets authentication: " + SettingsTree.shown(signIn)
+                                + " ignores the list when `authentication` is set to " + SettingsTree.shown(signIn)
                                 + "; if you still need these users, add them in Carrel");
             return people;
         }

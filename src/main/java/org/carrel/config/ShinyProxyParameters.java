@@ -83,8 +83,8 @@ final class ShinyProxyParameters {
             notes.add(
                     where,
                     "the parameter " + SettingsTree.shown(id)
-                            + " was not imported: add it to the app's `choices` setting. The"
-                            + " first option of the choice must be available to all users");
+                            + " was not imported: add it to the app's `choices` setting. In that"
+                            + " setting, the first option must be available to all users");
     }
 
     /// By the id of the parameter and by value, in their order.

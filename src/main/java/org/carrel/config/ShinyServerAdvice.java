@@ -11,11 +11,11 @@ import org.carrel.config.ShinyServerText.Directive;
 
 /// What is told of each directive that isn't carried over, or not wholly.
 final class ShinyServerAdvice {
-    static final String NO_LIST = "apps have new URLs (/app/NAME). Anonymous visitors do not see a list of apps."
-            + " Give them the new links, or redirect the old URLs in a reverse proxy";
+    static final String NO_LIST = "apps have new URLs (/app/NAME). Anonymous visitors do not see a list of apps. Give"
+            + " your visitors the new links, or redirect the old URLs in a reverse proxy";
     static final String FRAMES = "other sites can embed an app only if they are listed in the app's `embed` setting";
-    static final String ERRORS = "users now see an app's full R error messages; to hide the messages as"
-            + " before, set `options(shiny.sanitize.errors = TRUE)` in the app";
+    static final String ERRORS = "users now see an app's full R error messages; to hide the messages as Shiny"
+            + " Server did, set `options(shiny.sanitize.errors = TRUE)` in the app";
 
     private static final String LOGS = "was not imported: use `carrel logs` to view a session's output";
     private static final String SOCKJS = "is not supported: pages always connect to their app with WebSockets";

@@ -68,7 +68,7 @@ final class ShinyServerApps {
     private void locations(ShinyServerScope scope) {
         for (Directive inner : scope.self().inner()) if (inner.is("location")) locations(scope.below(inner));
         if (scope.isVain())
-            note(scope.self(), "this location has no apps, because it has neither `site_dir` nor `app_dir`");
+            note(scope.self(), "this `location` block has no apps, because it has neither `site_dir` nor `app_dir`");
         scope.own("app_dir").ifPresent(said -> path(said).ifPresent(path -> app(scope, said, path, scope.path())));
         scope.own("site_dir").ifPresent(said -> path(said).ifPresent(root -> site(scope, said, root)));
     }

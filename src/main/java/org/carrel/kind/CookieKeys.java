@@ -81,7 +81,7 @@ public final class CookieKeys {
         int end = 0;
         while (end < key.length && key[end] != 0) end++;
         if (end == 0)
-            throw new IOException(path + " starts with a NUL byte. With such a key, anyone could sign in as any"
+            throw new IOException(path + " starts with a NUL byte. With this key, anyone could sign in as any"
                     + " user; delete the file so that RStudio Server generates a new key");
         return Arrays.copyOf(key, end);
     }

@@ -215,9 +215,10 @@ public final class RStudioDriver implements KindDriver {
 
     private Optional<String> launchObstacle(App app) {
         if (apart)
-            return Optional.of("Carrel cannot start a separate RStudio Server for each session. RStudio Server requires"
-                    + " system accounts, but the sessions on this node run without system accounts. To use the"
-                    + " system's RStudio Server instead, set rserver, secure-cookie-key and accounts for the app");
+            return Optional.of("Carrel cannot start a separate RStudio Server for each session. RStudio"
+                    + " Server requires a system account, and sessions on this node do not have"
+                    + " one. To use the RStudio Server service that runs on this machine"
+                    + " instead, set rserver, secure-cookie-key and accounts for the app");
         String named = app.command().isEmpty() ? "" : app.command().getFirst();
         boolean there = named.isEmpty() ? program().isPresent() : Files.isExecutable(Path.of(named));
         return there

@@ -156,8 +156,8 @@ public final class RserveDriver implements KindDriver {
             return lines.map(PORT::matcher)
                     .filter(Matcher::matches)
                     .findFirst()
-                    .map(port -> machines + " tells every Rserve process on this node to open a port. Anyone could"
-                            + " run commands through that port; remove this line from the file: " + port.group(1));
+                    .map(port -> machines + " makes every Rserve process on this node open a port. Anyone could run"
+                            + " commands through that port; remove this line from the file: " + port.group(1));
         } catch (IOException | UncheckedIOException none) {
             return Optional.empty(); // it isn't there, or not for Rserve either
         }

@@ -104,7 +104,7 @@ final class ServiceLaunch {
             Optional<Metadata> said = change(node, Metadata.Change.NOTHING);
             if (said.isEmpty()) {
                 silent.add(node);
-                say(What.SILENT, node, "is not responding; replicas on that node are not counted");
+                say(What.SILENT, node, "is not responding, so its replicas are not counted");
             }
             if (said.map(ServiceMetadata::wanted).orElse(Set.of()).contains(app)) running.add(node);
             return true;
@@ -163,7 +163,8 @@ final class ServiceLaunch {
                 }
                 if (look.state() == State.FAILED) return Optional.of(look.why());
                 if (look.state() == State.OFF || look.state() == State.STOPPING)
-                    return Optional.of("did not start the replica, because someone else stopped it");
+                    return Optional.of(
+                            "did not start the replica, because someone else stopped the service on that node");
             } catch (IOException silent) {
                 if (System.nanoTime() - heard > SILENCE_MOST.toNanos()) return Optional.of("stopped responding");
             }

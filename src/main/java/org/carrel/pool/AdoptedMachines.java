@@ -96,11 +96,7 @@ final class AdoptedMachines {
     }
 
     private void end(SlotToken token, String why) throws IOException {
-        log.info(
-                "terminated a machine that Carrel had taken over from"
-                        + " the previous pool service token={} why=\"{}\"",
-                token,
-                why);
+        log.info("terminated a machine that was launched by the previous pool service token={} why=\"{}\"", token, why);
         engine.terminate(token);
     }
 

@@ -206,7 +206,7 @@ public final class ManagedPools implements Pools, AutoCloseable {
         Managed pool = pool(name);
         if (!pool.inherited().isKnown(PATIENCE))
             throw new IOException(
-                    "the cloud provider has not yet listed the machines that the previous pool service launched");
+                    "still waiting for the cloud provider to list the machines from the previous pool service");
         Optional<Place> inherited = pool.inherited().of(user);
         if (inherited.isPresent()) return new Given(inherited.get());
         if (choice(pool.settings()).draining() && !has(pool.manager(), user))

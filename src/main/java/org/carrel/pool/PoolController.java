@@ -205,8 +205,7 @@ final class PoolController implements AutoCloseable {
         if (isBeginning) return;
         isBeginning = true;
         log.info(
-                "another, newer pool manager is also managing this pool;"
-                        + " both managers will keep running pool={} epoch={}",
+                "a newer pool manager has started for this pool; both" + " managers will keep running pool={} epoch={}",
                 name(),
                 epoch);
         begin(() -> {

@@ -24,7 +24,7 @@ public record AuditLine(Mark mark, String what, String who, String outcome, Map<
 
         /// Reads what `text` wrote.
         public static Mark parse(String text) {
-            String wanted = "must be copied from the field 'older' of a previous response";
+            String wanted = "must be the value of the 'older' field in a previous response";
             String[] parts = text.split("_", -1);
             require(parts.length == 2, wanted);
             try {

@@ -257,7 +257,7 @@ class CheckTest {
         assertThat(outcome.exit()).isZero();
         assertThat(text(outcome))
                 .contains(
-                        "users: warning: there are no users yet, so signing in is possible only through an identity provider");
+                        "users: warning: there are no users yet, so people can sign in only through an identity provider");
     }
 
     @Test
@@ -290,7 +290,7 @@ class CheckTest {
         closed = Map.of("users", obstacle, "carrel.yaml", obstacle);
         assertThat(text(check("log: plain\n")))
                 .contains(
-                        "users: warning: may not be read: chgrp; until these permissions are fixed, Carrel does not see changes to the users file. Carrel also fixes the permissions each time it starts")
+                        "users: warning: may not be read: chgrp; until these permissions are fixed, Carrel does not see changes to the users file. Restarting Carrel also fixes the permissions")
                 .contains(
                         "carrel.yaml: warning: may not be read: chgrp; until this is fixed, changes to apps take effect only after a restart");
     }
@@ -313,7 +313,7 @@ class CheckTest {
                   all: {kind: web}
                 """)))
                 .startsWith(
-                        "users: warning: apps.slip is restricted to ben, the group Stats, but nobody in the users file matches. Only administrators can start the app, unless a matching user comes from another source, such as an identity provider\ncarrel.yaml: 0 errors, 1 warning\n");
+                        "users: warning: apps.slip is restricted to ben, the group Stats, but that does not include anyone in the users file. Only administrators can start the app until an allowed user is added, for example by an identity provider\ncarrel.yaml: 0 errors, 1 warning\n");
     }
 
     @Test

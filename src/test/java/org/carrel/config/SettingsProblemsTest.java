@@ -181,7 +181,7 @@ class SettingsProblemsTest {
                 .containsExactly(
                         "carrel.yaml:3:28: error: apps.a.kind cannot be used with the `pool` setting, because each user of this app gets a whole machine from the pool",
                         "carrel.yaml:3:42: error: apps.a.image cannot be used with the `pool` setting, because each user of this app gets a whole machine from the pool",
-                        "carrel.yaml:4:13: warning: apps.b.pool refers to the pool \"rstudi\", which is not in this file; the pool must be defined on another node; did you mean \"rstudio\"?",
+                        "carrel.yaml:4:13: warning: apps.b.pool refers to the pool \"rstudi\", which is not in this file; check that the pool is defined on another node; did you mean \"rstudio\"?",
                         "carrel.yaml:4:21: error: unknown key \"titel\" in apps.b; did you mean \"title\"?");
     }
 

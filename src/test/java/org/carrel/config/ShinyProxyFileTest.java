@@ -284,7 +284,7 @@ class ShinyProxyFileTest {
                 """.formatted(signIn));
         assertThat(imported.people()).isEmpty();
         assertThat(imported.notes().toString())
-                .contains("ShinyProxy ignores the list when the file sets authentication: " + signIn);
+                .contains("ShinyProxy ignores the list when `authentication` is set to " + signIn);
         assertUsable(imported);
     }
 
@@ -427,8 +427,9 @@ class ShinyProxyFileTest {
                 """);
         assertThat(imported.settings()).contains("groups: [keepers]").doesNotContain("visitors");
         assertThat(said(imported))
-                .anyMatch(note -> note.startsWith(
-                        "6: this access rule did not work in ShinyProxy, because authentication was turned off"));
+                .anyMatch(
+                        note -> note.startsWith(
+                                "6: Carrel enforces this access rule, so users must sign in. To open the app to everyone, set visitors: true. The rule did not work in ShinyProxy, because authentication was turned off"));
     }
 
     @Test

@@ -174,7 +174,7 @@ class ShinyServerFileTest {
                 .anyMatch(note -> note.contains("/quarto was not imported: it is a Quarto document"))
                 .anyMatch(note -> note.contains("/1/2/3/4/5/6 was not scanned"))
                 .anyMatch(note -> note.contains(":3: /nowhere/apps does not exist on this machine"))
-                .anyMatch(note -> note.contains(":4: this location has no apps"))
+                .anyMatch(note -> note.contains(":4: this `location` block has no apps"))
                 .anyMatch(note -> note.contains(":5: app_dir was not imported"))
                 .anyMatch(note -> note.contains(":6: include was not imported: it is not a documented"));
     }

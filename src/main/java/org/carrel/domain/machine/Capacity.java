@@ -9,6 +9,6 @@ import static org.carrel.domain.Require.require;
 public record Capacity(Resources total, int sessions, int starts) {
     public Capacity {
         require(sessions >= 0, "the session limit cannot be negative");
-        require(starts >= 1, "the maximum number of sessions starting at once must be at least 1");
+        require(starts >= 1, "the limit on concurrent session starts must be at least 1");
     }
 }

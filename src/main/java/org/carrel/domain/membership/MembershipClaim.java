@@ -23,8 +23,7 @@ public record MembershipClaim(
     public MembershipClaim {
         require(
                 cluster.length() <= 40 && !address.isEmpty() && address.length() <= 300,
-                "invalid membership information: the node's address is"
-                        + " empty or too long, or the cluster ID is too long");
+                "invalid membership information: the node's address or the cluster ID has an invalid length");
         require(run.length() <= 64, "the ID of a node's current process can have at most 64 characters");
     }
 

@@ -24,11 +24,13 @@ public record EngineGuarantees(Duration round, Duration lag) {
     public EngineGuarantees {
         require(
                 lag.toSeconds() >= 1,
-                "the time that the cloud provider may take to list a" + " new machine (`lag`) must be at least 1 s");
+                "`lag` must be at least 1 s. It is the longest time that"
+                        + " the cloud provider takes to list a new machine");
         require(
                 round.compareTo(lag.multipliedBy(2)) > 0,
-                "the cloud provider must remember a launch request (`round`) for more"
-                        + " than twice the time that it may take to list a new machine (`lag`)");
+                "`round` must be more than twice as long as `lag`. `round` is how"
+                        + " long the cloud provider remembers a launch request, and `lag`"
+                        + " is how long the provider takes to list a new machine");
     }
 
     /// The same, with another lag.

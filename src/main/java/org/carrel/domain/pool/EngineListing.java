@@ -52,7 +52,7 @@ record EngineListing(EngineGuarantees engine, Instant asked, Instant now) {
                 };
             case ENDED ->
                 throw new IllegalStateException(
-                        rentedMachine.token() + " is listed as an existing machine, but its state is terminated");
+                        rentedMachine.token() + " was terminated but is still in the list of active machines");
         };
         return slot.in(next).with(rentedMachine.notes());
     }

@@ -48,8 +48,8 @@ final class ScaleIn {
                         rules,
                         slots,
                         slot,
-                        "the pool had more machines than it needed (" + tooMany + " too many) for a period of "
-                                + DurationFormat.words(Duration.between(since, now))));
+                        "the pool had " + tooMany + " more " + (tooMany == 1 ? "machine" : "machines")
+                                + " than it needed for " + DurationFormat.words(Duration.between(since, now))));
         return Optional.of(since);
     }
 

@@ -103,7 +103,8 @@ public record Variables(Map<String, Variable> byName) {
     private void requireWithinLimits() {
         require(
                 byName.size() <= MAX_NAMES,
-                "an app can use at most " + MAX_NAMES + " different variable names, including removed ones");
+                "an app can use at most " + MAX_NAMES
+                        + " different variable names. The names of removed variables count toward this limit");
         Map<String, SecretValue> values = values();
         require(values.size() <= MOST, "an app can have at most " + MOST + " variables");
         int characters = 0;

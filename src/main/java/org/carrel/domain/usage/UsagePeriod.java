@@ -34,7 +34,7 @@ public record UsagePeriod(
         public Subject {
             require(
                     !name.isEmpty() && name.length() <= 64,
-                    "in the usage ledger, the name of a session or machine must have 1 to 64 characters");
+                    "a session or machine name in the usage ledger must have 1 to 64 characters");
         }
     }
 

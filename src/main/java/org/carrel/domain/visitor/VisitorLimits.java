@@ -10,6 +10,6 @@ public record VisitorLimits(int most, int perAddress) {
     public VisitorLimits {
         require(
                 most >= 0 && perAddress >= 1,
-                "the limit on visitors must be at least 0 in total and at least 1 per IP address");
+                "the total visitor limit cannot be negative, and" + " the limit per IP address must be at least 1");
     }
 }

@@ -155,7 +155,7 @@ public final class OwnershipKeeper implements AutoCloseable {
             exchange.sendResponseHeaders(told.whose() == null ? 409 : 200, answer.length);
             exchange.getResponseBody().write(answer);
         } catch (IllegalArgumentException wrong) {
-            log.warn("received a signed command that is invalid cause=\"{}\"", wrong.getMessage());
+            log.warn("received an invalid command with a valid signature cause=\"{}\"", wrong.getMessage());
         }
         if (whose() instanceof Ownership.Resting) site.switchOff().run();
     }
