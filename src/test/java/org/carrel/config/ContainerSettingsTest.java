@@ -92,7 +92,7 @@ class ContainerSettingsTest {
                         "apps.h.start cannot be \"fork\" for a container app; set it to \"ordinary\", or remove the image",
                         "apps.i.container.pull must be \"missing\", \"always\" or \"never\", not \"sometimes\"",
                         "unknown key \"privileged\" in apps.i.container",
-                        "apps.j.container.labels contains the invalid label \"org.carrel.session\"; label names cannot contain spaces or `=`. Each value must be a single line. org.carrel. is reserved for Carrel");
+                        "apps.j.container.labels contains the invalid label \"org.carrel.session\"; label names cannot contain spaces or `=`. Each value must be a single line. The prefix org.carrel. is reserved for Carrel");
     }
 
     @Test
