@@ -82,7 +82,7 @@ final class AppsCommand implements Callable<Integer> {
                 Integer.toString(option.gpus()),
                 Optional.ofNullable(option.obstacle())
                         .or(() -> Optional.ofNullable(option.place())
-                                .map(place -> "full; position " + place + " in the queue"))
+                                .map(place -> "no free capacity; position " + place + " in the queue"))
                         .orElse("room"));
     }
 

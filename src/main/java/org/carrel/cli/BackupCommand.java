@@ -32,8 +32,8 @@ import picocli.CommandLine.Parameters;
                     + " directories of all nodes. The cluster can stay in use during the backup.",
             "Restore a backup with `carrel restore`, or decrypt the"
                     + " file with the `age` tool (age-encryption.org).",
-            "Run this command on a node, as root or as the user that Carrel runs as. Exit"
-                    + " code 5 after the file has been written means that the backup is usable but"
+            "Run this command on a node, as root or as the user that Carrel runs as. If the"
+                    + " command writes the file but exits with code 5, the backup is usable but"
                     + " incomplete. The missing nodes or parts are listed on standard error."
         },
         footer = {
@@ -54,7 +54,7 @@ final class BackupCommand implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "FILE",
-            description = "Backup file to create. Without --verify, the file must not already exist.")
+            description = "Backup file to create, or to check with --verify. An existing file is never overwritten.")
     Path file = Path.of("");
 
     @Option(
@@ -78,7 +78,8 @@ final class BackupCommand implements Callable<Integer> {
     @Option(
             names = "--key",
             paramLabel = "FILE",
-            description = "With --verify: private key file from `age-keygen`, for a backup made with --recipient.")
+            description = "Private key file from `age-keygen`. Required to"
+                    + " verify a backup that was made with --recipient.")
     Optional<Path> key = Optional.empty();
 
     BackupCommand(CommandEnvironment environment) {

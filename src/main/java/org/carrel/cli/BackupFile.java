@@ -83,7 +83,7 @@ public final class BackupFile implements AutoCloseable {
                     .map(Archive.Whole::name)
                     .filter(part -> part.startsWith(prefix) && PartNames.isHome(part.substring(prefix.length())))
                     .count();
-            out.println(Formatting.clean(node.name() + "  Carrel " + node.version() + ", files of " + homes
+            out.println(Formatting.clean(node.name() + "  Carrel " + node.version() + ", contains the files of " + homes
                     + " users and services, settings " + node.settings()));
         }
     }

@@ -88,7 +88,7 @@ final class ErrorSentences {
 
     /// The next step of who may more than the token at hand.
     static String withRight(String scope, String get) {
-        return "If your account is allowed to do this, get a token that has the required scope: "
+        return "If your account has permission for this action, get a token that has the required scope: "
                 + get.replaceAll(" --scope .*", "") + " --scope " + (scope.equals("use") ? scope : "use," + scope);
     }
 

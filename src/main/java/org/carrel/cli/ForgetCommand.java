@@ -21,11 +21,12 @@ import picocli.CommandLine.Parameters;
         name = "forget",
         description = {
             "Remove a node from the cluster, or revoke its access.",
-            "Use this command when a node is permanently gone. By default, the"
-                    + " other nodes only remove that node from their node lists.",
-            "With --revoke, the removed node can no longer connect to the cluster, even if it is still"
-                    + " running. This takes effect immediately. If the revoked node has a copy of the cluster"
-                    + " key, it could rejoin under a new identity. To prevent this, create a new key."
+            "Use this command when a node is permanently gone. By default, the node"
+                    + " is removed from the node list, but its access is not revoked.",
+            "With --revoke, the removed node can no longer connect to the cluster,"
+                    + " even if it is still running. The revocation takes effect immediately."
+                    + " If the revoked node has a copy of the cluster key, it could rejoin"
+                    + " under a new identity. To prevent this, create a new cluster key."
         },
         footer = {
             "",

@@ -37,8 +37,8 @@ import picocli.CommandLine.Parameters;
             "  carrel home restore ada",
             "  carrel home restore --of n3",
             "",
-            "After a move, the old home directory is kept on the old node. It is"
-                    + " renamed to .aside.USER.TIME in the same parent directory."
+            "After a move, the old node keeps its copy of the home"
+                    + " directory and renames the copy to .aside.USER.TIME."
         })
 final class HomeCommand implements Callable<Integer> {
     private final CommandEnvironment environment;
@@ -61,7 +61,7 @@ final class HomeCommand implements Callable<Integer> {
 
     @Option(
             names = "--without-files",
-            description = "Make `move` give the user an empty home directory instead of copying"
+            description = "With `move`, give the user an empty home directory instead of copying"
                     + " their files. Use this option when the old node is permanently gone.")
     boolean withoutFiles;
 

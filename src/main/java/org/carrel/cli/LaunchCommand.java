@@ -22,10 +22,9 @@ import picocli.CommandLine.Parameters;
         name = "launch",
         description = {
             "List services, or set the number of replicas of a service.",
-            "New replicas start on the least busy nodes that offer the service. If you reduce"
-                    + " the number of replicas, Carrel stops those on the busiest nodes first.",
-            "Each node restarts its replicas whenever they exit."
-                    + " Without arguments, this command lists the services."
+            "New replicas start on the least busy nodes that offer the service. If you reduce the"
+                    + " number of replicas, Carrel stops the replicas on the busiest nodes first.",
+            "A replica that exits is restarted automatically." + " Without arguments, this command lists the services."
         },
         footer = {"", "Example:", "  carrel launch 2 nginx", "  carrel launch 0 nginx", "  carrel launch"})
 final class LaunchCommand implements Callable<Integer> {

@@ -54,8 +54,8 @@ final class LedgerCommand implements Callable<Integer> {
     @Option(
             names = "--from",
             paramLabel = "DAY",
-            description = "First day of the report. By default, the report starts"
-                    + " on the first day of the month in which it ends.")
+            description = "First day of the report. The default is the first"
+                    + " day of the month that contains the --to date.")
     Optional<String> from = Optional.empty();
 
     @Option(names = "--to", paramLabel = "DAY", description = "Last day to include in the report (default: today).")

@@ -93,8 +93,8 @@ final class PoolCommand implements Runnable {
             name = "resize",
             description = {
                 "Change the number of machines in a pool.",
-                "The new size persists across restarts. It applies until"
-                        + " you change the pool's size in the settings file."
+                "The new size persists across restarts. The size applies"
+                        + " until you change the pool's size in the settings file."
             },
             footer = {
                 "",

@@ -81,7 +81,8 @@ final class PublishedCommand implements Callable<Integer> {
                 Objects.toString(app.live(), "-") + (app.building() ? " (building)" : ""),
                 Formatting.ago(app.changed(), environment.clock().instant()),
                 String.join(", ", app.permissions().owners()),
-                audience(app.permissions()) + (app.heldBack() ? " (after an administrator trusts the app)" : ""));
+                audience(app.permissions())
+                        + (app.heldBack() ? " (once an administrator marks the app as trusted)" : ""));
     }
 
     /// @param app what the catalog calls it, or its GUID
@@ -303,8 +304,9 @@ final class PublishedCommand implements Callable<Integer> {
             lines.add("Owners:  " + String.join(", ", now.permissions().owners()));
             lines.add("Open to: " + audience(now.permissions()));
             if (now.heldBack())
-                lines.add("Other users cannot open this app until an administrator marks it as trusted. The app"
-                        + " must be trusted because it runs under the same host name and port as the portal.");
+                lines.add("Other users cannot open this app until an administrator marks it as trusted. This"
+                        + " approval is required because the app runs under the same host name and port as the"
+                        + " portal.");
             return lines;
         }
     }

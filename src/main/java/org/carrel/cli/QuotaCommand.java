@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Example:",
             "  carrel quota                              show your own quota",
-            "  carrel quota --all                        list users; users at a limit come first",
+            "  carrel quota --all                        list the quotas of all users",
             "  carrel quota grant ada +10h --expires 7d  add 10 hours a week, for 7 days",
             "  carrel quota grant ada +2                 allow 2 more sessions at a time",
             "  carrel quota end ada 1f00ba4d             end a temporary increase early"
@@ -57,8 +57,8 @@ final class QuotaCommand implements Callable<Integer> {
 
     @Option(
             names = "--all",
-            description = "Show every user who has a session, has a temporary quota"
-                    + " increase, or has used session time this week.")
+            description = "Show the quotas of all users who have a session, a"
+                    + " temporary quota increase, or any usage this week.")
     boolean all;
 
     @Option(
@@ -81,7 +81,7 @@ final class QuotaCommand implements Callable<Integer> {
         if (words.size() >= 3 && words.getFirst().equals("grant")) return grant(client, words.get(1));
         if (words.size() == 3 && words.getFirst().equals("end")) {
             client.delete(path(words.get(1)) + "/grants/" + id(words.get(2)));
-            environment.err().println("Ended the grant.");
+            environment.err().println("Ended the temporary quota increase.");
             return Exit.OK.code();
         }
         throw new Failure(Exit.USAGE, USAGE);

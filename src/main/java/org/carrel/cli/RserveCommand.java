@@ -21,9 +21,9 @@ import picocli.CommandLine.Option;
         name = "rserve",
         description = {
             "List or close Rserve connections.",
-            "The list covers the whole cluster and shows the resource usage of"
-                    + " each connection's R process. A connection is in the state \"left\""
-                    + " if the client has disconnected but R is still computing."
+            "The list covers the whole cluster and shows the resource usage"
+                    + " of each connection's R process. The state \"left\" means that"
+                    + " the client has disconnected but R is still computing."
         },
         footer = {"", "Example:", "  carrel rserve", "  carrel rserve --end n2-4711"})
 final class RserveCommand implements Callable<Integer> {

@@ -40,8 +40,8 @@ final class ServerOptions {
     @Option(
             names = "--ca",
             paramLabel = "FILE",
-            description = "PEM file with the CA certificates to trust (default: CARREL_CA if set,"
-                    + " otherwise ~/.config/carrel/ca.pem). The file replaces the system's CA"
+            description = "PEM file with the CA certificates to trust (default: CARREL_CA if set, otherwise"
+                    + " ~/.config/carrel/ca.pem). These certificates are used instead of the system's CA"
                     + " certificates. If Carrel's certificate is self-signed, specify that certificate.")
     Optional<Path> authorities = Optional.empty();
 

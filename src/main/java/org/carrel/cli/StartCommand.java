@@ -80,8 +80,8 @@ final class StartCommand implements Callable<Integer> {
     @Option(
             names = "--instead",
             paramLabel = "ID|APP",
-            description = "Stop one of your running sessions first, so that the new session"
-                    + " fits within your session limit. Unsaved work is lost.")
+            description = "Stop the given session before starting the new one, so that you"
+                    + " stay within your session limit. Unsaved work is lost.")
     Optional<String> instead = Optional.empty();
 
     @Option(
@@ -119,7 +119,7 @@ final class StartCommand implements Callable<Integer> {
         Map<String, String> has = Optional.ofNullable(begun.choices()).orElse(Map.of());
         return has.entrySet().containsAll(choices.entrySet())
                 ? ""
-                : " It was started with the options " + Formatting.clean(has.toString())
+                : " The session was started with the options " + Formatting.clean(has.toString())
                         + ". To use other options, stop the session first or choose a different --name.";
     }
 

@@ -71,7 +71,7 @@ final class StopCommand implements Callable<Integer> {
 
     /// Scripts that were written before there was a question go on; their log says what they did.
     private String lost(SessionInfo session) {
-        return "Stopping " + whose(session) + ", discards its unsaved work. Use --yes to suppress this warning.";
+        return "Stopping " + whose(session) + ". Unsaved work is lost. Use --yes to suppress this warning.";
     }
 
     private String whose(SessionInfo session) {

@@ -43,8 +43,8 @@ final class TunnelCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "APP",
-            description = "Name of the Rserve app. If only one Rserve app is"
-                    + " available to you, you can use the name \"rserve\".")
+            description = "Name of the Rserve app. If you have access to only one Rserve"
+                    + " app, you can enter \"rserve\" instead of its name.")
     String app = "";
 
     @Option(

@@ -154,7 +154,7 @@ final class UserCommand implements Runnable {
                 environment
                         .err()
                         .println(what + ". Send this link to " + made.user().user()
-                                + ", who can use it to set a password. The link expires at " + made.expires()
+                                + " so that they can set a password. The link expires at " + made.expires()
                                 + ". Anyone who has the link can sign in as this user.");
             }
         }
@@ -278,7 +278,7 @@ final class UserCommand implements Runnable {
                 environment
                         .err()
                         .println("Anyone who has this link can create an account in the group " + group
-                                + ". The link expires at " + made.expires() + ", or when the group has " + places
+                                + ". The link expires at " + made.expires() + ", or as soon as the group has " + places
                                 + " members.");
             return Exit.OK.code();
         }
@@ -439,8 +439,9 @@ final class UserCommand implements Runnable {
             name = "remove",
             description = {
                 "Remove users.",
-                "A removed user's sessions are stopped, and the files are set aside. A new user with the same name"
-                        + " gets nothing, unless you run `carrel user hand-over`.",
+                "A removed user's sessions are stopped, and their files are moved to a"
+                        + " separate directory. A new user with the same name does not inherit"
+                        + " the files or apps unless you run `carrel user hand-over`.",
                 "In scripts, --yes is required."
             },
             footer = {"", "Example:", "  carrel user remove ada"})
@@ -475,7 +476,7 @@ final class UserCommand implements Runnable {
             name = "hand-over",
             description = {
                 "Give a removed user's files and published apps to another user.",
-                "Tokens are never handed over."
+                "The removed user's API tokens are not transferred."
             },
             footer = {
                 "",
@@ -484,7 +485,7 @@ final class UserCommand implements Runnable {
                 "  carrel user hand-over ada ada   # to the new user with the same name"
             })
     static final class HandOver extends Change {
-        @Parameters(index = "0", paramLabel = "REMOVED_USER", description = "The name that the removed user had.")
+        @Parameters(index = "0", paramLabel = "REMOVED_USER", description = "Name of the removed user.")
         String removed = "";
 
         @Parameters(index = "1", paramLabel = "USER", description = "The user who receives the files and apps.")

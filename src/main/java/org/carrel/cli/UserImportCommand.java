@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "import",
         description = {
-            "Import users from a class list (a CSV file of students) or a users file.",
+            "Import users from a class list (a CSV file of students) or from a Carrel users file.",
             "A class list is a CSV file exported from a spreadsheet or learning platform. This"
                     + " command shows a preview and asks for confirmation. In scripts, --yes is required."
         },

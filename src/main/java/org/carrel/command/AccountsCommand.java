@@ -21,9 +21,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "accounts",
         description = {
-            "List the users whose files must be transferred to a Linux account. This is necessary"
-                    + " when the setting `sessions.accounts` gives a Linux account to a user who already has"
-                    + " files. Until the transfer, those files belong to a uid that Carrel assigned.",
+            "List the users whose files are not yet owned by their Linux account. When the"
+                    + " setting `sessions.accounts` maps an existing user to a Linux account, the"
+                    + " user's files are still owned by the uid that Carrel assigned earlier.",
             "With --adopt, transfer the files of these users to their"
                     + " Linux accounts. Stop the users' sessions first."
         },

@@ -95,7 +95,7 @@ public final class DemoCommand implements Callable<Integer> {
             names = "--node",
             paramLabel = "I",
             hidden = true,
-            description = "Run this process as an additional node of the demo, with this node number (2 or higher).")
+            description = "Run as an additional node of the demo. The value is the node number (2 or higher).")
     private int node = 1;
 
     @Option(
@@ -382,7 +382,7 @@ public final class DemoCommand implements Callable<Integer> {
             others.end();
             if (left > 0)
                 System.out.println("carrel: " + left + " sessions are still running after " + FAREWELL.toSeconds()
-                        + " seconds. Carrel will take over these sessions the next time the demo starts");
+                        + " seconds. Carrel will resume managing these sessions the next time the demo starts");
         }
     }
 }

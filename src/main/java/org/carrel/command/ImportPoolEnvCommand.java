@@ -15,10 +15,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "pool-env",
         description = {
-            "Convert the configuration of the older RStudio pool service to carrel.yaml. The"
-                    + " command reads the environment variables of that service and its proxy.",
-            "Variables that cannot be converted are listed on standard"
-                    + " error, with alternatives. Secret keys are never printed."
+            "Create carrel.yaml from the environment variables of" + " the older RStudio pool service and its proxy.",
+            "Variables that cannot be converted are listed on standard error,"
+                    + " with suggested alternatives. Secret keys are never printed."
         },
         mixinStandardHelpOptions = true,
         footer = {"", "Example:", "  carrel import pool-env service/.env proxy/.env -o carrel.yaml"})

@@ -14,8 +14,8 @@ import picocli.CommandLine.Parameters;
         name = "shinyproxy",
         description = {
             "Convert a ShinyProxy application.yml to carrel.yaml and print the result.",
-            "Lines that cannot be converted are listed on standard"
-                    + " error, with alternatives. Passwords are never printed."
+            "Lines that cannot be converted are listed on standard error,"
+                    + " with suggested alternatives. Passwords are never printed."
         },
         mixinStandardHelpOptions = true,
         footer = {"", "Example:", "  carrel import shinyproxy /etc/shinyproxy/application.yml -o carrel.yaml"})

@@ -12,9 +12,9 @@ import picocli.CommandLine.Parameters;
         name = "shiny-server",
         description = {
             "Convert a shiny-server.conf to carrel.yaml and print the result.",
-            "Lines that cannot be converted are listed on standard error, with"
-                    + " alternatives. Run this command on the machine that has the apps. The"
-                    + " command searches each `site_dir` directory and creates an entry for each app."
+            "Lines that cannot be converted are listed on standard error, with suggested"
+                    + " alternatives. Run this command on the machine that has the apps. The command"
+                    + " searches each `site_dir` directory and creates an entry for each app."
         },
         mixinStandardHelpOptions = true,
         footer = {"", "Example:", "  carrel import shiny-server /etc/shiny-server/shiny-server.conf -o carrel.yaml"})

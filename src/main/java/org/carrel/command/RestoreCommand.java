@@ -41,8 +41,8 @@ public final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--also",
             paramLabel = "NAME",
-            description = "Also restore the users' files and the usage ledger of another node in the backup. Use"
-                    + " this option if that node will not be restored on its own machine. Can be repeated.")
+            description = "Also restore another node's home directories and usage ledger onto this machine. Use"
+                    + " this option if you do not plan to restore that node separately. Can be repeated.")
     private List<String> others = List.of();
 
     @Option(
@@ -59,8 +59,8 @@ public final class RestoreCommand implements Callable<Integer> {
 
     @Option(
             names = "--keep-settings",
-            description = "Keep the settings file that is on this machine. Use this option after you have"
-                    + " corrected restored settings that were not valid here.")
+            description = "Keep this machine's settings file instead of restoring the one in the backup. Use"
+                    + " this option if you had to edit the settings to make them work on this machine.")
     private boolean keepSettings;
 
     @Option(names = "--list", description = "Verify the backup and list its contents without changing anything.")
@@ -114,7 +114,8 @@ public final class RestoreCommand implements Callable<Integer> {
                     + result.homesDirectory().resolve(".aside." + directory.owner() + ".TIME") + ": "
                     + directory
                             .from()
-                            .map(from -> "the directory from node " + from + ", which was not the current home.")
+                            .map(from -> "the directory from node " + from
+                                    + ", which was not the user's active home directory.")
                             .orElse("the directory that was on this machine before the restore."));
         if (result.files().replaced() > 0)
             System.out.println(result.files().replaced()

@@ -143,8 +143,8 @@ public final class ServiceCommand implements Runnable {
         private ServiceUnit unit() throws IOException {
             String program = System.getProperty("carrel.program");
             if (program == null)
-                throw new IOException("could not determine the path of the `carrel` script, which the service"
-                        + " needs; use the script to run this command: ./carrel service install");
+                throw new IOException("could not determine the path of the `carrel` script, which the service needs."
+                        + " Run the installation through that script: ./carrel service install");
             return new ServiceUnit(
                     Path.of(program),
                     Optional.ofNullable(config)

@@ -35,9 +35,8 @@ public final class SimulateCommand implements Callable<Integer> {
     @Option(
             names = "--hours",
             defaultValue = "0",
-            description = "Keep simulating until this many hours of simulated time have"
-                    + " passed. This replaces the fixed number of clusters and pools."
-                    + " Simulating 500 hours takes about ten minutes on 2 cores.")
+            description = "Number of hours of simulated time to run, instead of a fixed number of"
+                    + " clusters and pools. Simulating 500 hours takes about ten minutes on 2 cores.")
     private double hours;
 
     @Option(
@@ -48,8 +47,8 @@ public final class SimulateCommand implements Callable<Integer> {
 
     @Option(
             names = "--table",
-            description = "Print tables that compare strategies for placing sessions and for"
-                    + " keeping spare machines ready. Also print the wait times for services.")
+            description = "Print tables that compare session placement strategies,"
+                    + " spare machine strategies, and service wait times.")
     private boolean table;
 
     @Override

@@ -83,7 +83,7 @@ final class OriginHandoverPages {
             case Origin.OfService(var app) -> "service=" + app + "&host=" + head.host();
             case Origin.OfPortal _, Origin.BelowPortal _ ->
                 throw new IllegalArgumentException(
-                        "a sign-in can be forwarded only to a session or a service, not to the portal");
+                        "the target of a sign-in redirect must be a session or a service, not the portal");
         };
     }
 

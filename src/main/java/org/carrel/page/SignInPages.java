@@ -75,7 +75,7 @@ final class SignInPages {
                 500,
                 "proxy",
                 "The reverse proxy for this portal is misconfigured",
-                "The proxy sends your identity for /sign-in but not for " + next.split("\\?", 2)[0]
+                "The proxy identifies you on requests to /sign-in, but not on requests to " + next.split("\\?", 2)[0]
                         + ". Contact an administrator. The proxy must authenticate users on"
                         + " every path of this host. It must also send the header " + header
                         + " with each request. In nginx, put the `auth_…` and `proxy_set_header " + header

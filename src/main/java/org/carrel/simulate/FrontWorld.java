@@ -190,9 +190,9 @@ final class FrontWorld {
                 if (isCalm && now - Math.max(copy.roomSince, front.waitsSince()) > UNUSED)
                     Invariants.fail(
                             "P16",
-                            "replica " + copy.number + " has been able to accept a client since time "
-                                    + copy.roomSince / 1e6 + " s, but clients of TCP listener " + front.number
-                                    + " have been waiting since time " + front.waitsSince() / 1e6 + " s");
+                            "replica " + copy.number + " has had free capacity for " + (now - copy.roomSince) / 1e6
+                                    + " seconds, but clients of TCP listener " + front.number
+                                    + " have been waiting for " + (now - front.waitsSince()) / 1e6 + " seconds");
         if (left > 0 || now < CALM || fronts.stream().anyMatch(SimulatedFront::isBusy)) agenda.in(WATCH, this::watch);
         else end = now + CALM;
     }

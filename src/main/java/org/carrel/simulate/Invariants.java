@@ -104,8 +104,8 @@ final class Invariants {
         if (agent.now().isAfter(since.plus(limit)))
             fail(
                     "P4",
-                    session.id() + " was reserved at time " + since
-                            + ", and the reservation had still not expired at time " + agent.now());
+                    session.id() + " was reserved at " + since + ", and the reservation should have expired before "
+                            + agent.now());
     }
 
     private void begun(SimulatedAgent agent, Session session) {
@@ -160,7 +160,7 @@ final class Invariants {
                                     "P7",
                                     reserve.key() + " was started on node " + agent.host.name + " by gateway "
                                             + gateway.number
-                                            + ". That gateway knew that the session was already running on node "
+                                            + ", although the gateway knew that the session was already running on node "
                                             + other.name);
     }
 

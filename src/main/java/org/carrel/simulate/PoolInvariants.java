@@ -53,8 +53,8 @@ final class PoolInvariants {
         if (ceiling.filter(most -> spent() > most).isPresent())
             fail(
                     "ceiling",
-                    "a machine was launched although the cost so far (" + spent() + ") exceeds the monthly ceiling ("
-                            + ceiling + ")");
+                    "a machine was launched although the cost so far (" + spent()
+                            + ") exceeds the monthly spending limit (" + ceiling + ")");
     }
 
     /// in millionths, whatever the ledger says
@@ -112,8 +112,9 @@ final class PoolInvariants {
         if (letsGo && free < next.plan().warm())
             fail(
                     "P17",
-                    "pool manager " + manager.number + " released a machine, and too few free machines (" + free
-                            + ") were left. The plan was: " + next.plan().sentence());
+                    "pool manager " + manager.number + " released a machine, leaving only " + free
+                            + " free machines, which is fewer than planned. The plan was: "
+                            + next.plan().sentence());
     }
 
     /// In the calm; what is wrong for a moment is a change under way.
@@ -123,7 +124,8 @@ final class PoolInvariants {
         since.keySet().retainAll(wrong.keySet());
         wrong.forEach((rule, what) -> {
             long begun = since.computeIfAbsent(rule, _ -> world.agenda.now());
-            if (world.agenda.now() - begun > PATIENCE) fail(rule, what + " (since " + begun / 1_000_000 + " s)");
+            if (world.agenda.now() - begun > PATIENCE)
+                fail(rule, what + " (the problem started " + begun / 1_000_000 + " seconds into the simulation)");
         });
     }
 

@@ -69,8 +69,7 @@ final class Promises {
             Invariants.fail(
                     "P7",
                     reserve.key() + " was started on node " + agent.host.name + " with the outdated fencing token "
-                            + token + ". That node had already responded to a request that carried the newer token "
-                            + promised);
+                            + token + ", although the node had already seen the newer token " + promised);
         begunIn.put(session.id(), token);
         // a copy of a reservation that was refused can still come and find room; its asker takes it back
         boolean isCopy = refused.contains(new Refusal(agent, token));

@@ -62,8 +62,8 @@ final class QueueWatch {
             if (world.agenda.now() - since > limit)
                 Invariants.fail(
                         "P16",
-                        pair + ": the request is still waiting, although the node has had free capacity since time "
-                                + since / 1e6 + " s");
+                        pair + ": the request is still waiting, although the node has had free capacity for "
+                                + (world.agenda.now() - since) / 1e6 + " seconds");
         }
     }
 
@@ -100,9 +100,9 @@ final class QueueWatch {
             else if (world.agenda.now() - entry.getValue().at() > SERVED_WITHIN)
                 Invariants.fail(
                         "P15",
-                        entry.getKey().asker + " entered the queue at time " + entry.getKey().inLineSince / 1e6
-                                + " s and was overtaken by " + entry.getValue().by() + " at time "
-                                + entry.getValue().at() / 1e6 + " s");
+                        entry.getKey().asker + " was overtaken in the queue by "
+                                + entry.getValue().by() + " after waiting "
+                                + (entry.getValue().at() - entry.getKey().inLineSince) / 1e6 + " seconds");
         }
     }
 

@@ -198,7 +198,7 @@ final class SimulatedFront {
             Invariants.fail(
                     "lost",
                     "client " + client.number() + " was rejected after waiting " + waited / 1e6
-                            + " s, which is less than its timeout");
+                            + " seconds, although its timeout had not expired");
     }
 
     // ---- words

@@ -77,7 +77,7 @@ public final class Metrics implements AutoCloseable {
         collections.bindTo(registry);
         bindNode(
                 "carrel.node.committed.memory.bytes",
-                "Memory reserved for sessions",
+                "Amount of memory reserved for sessions",
                 view -> sum(view, node -> node.committed().memoryBytes()));
         bindNode(
                 "carrel.node.capacity.memory.bytes",
@@ -87,8 +87,14 @@ public final class Metrics implements AutoCloseable {
                 "carrel.node.capacity.sessions",
                 "Maximum number of concurrent sessions",
                 view -> sum(view, node -> node.capacity().sessions()));
-        bindNode("carrel.node.queued", "Sessions queued to start", view -> sum(view, node -> node.queued()));
-        bindNode("carrel.node.starting", "Sessions currently starting", view -> sum(view, node -> node.starting()));
+        bindNode(
+                "carrel.node.queued",
+                "Number of sessions waiting in the queue",
+                view -> sum(view, node -> node.queued()));
+        bindNode(
+                "carrel.node.starting",
+                "Number of sessions that are starting",
+                view -> sum(view, node -> node.starting()));
         bindNode(
                 "carrel.node.draining",
                 "1 if this node is draining and accepts no new sessions, otherwise 0",
@@ -127,7 +133,7 @@ public final class Metrics implements AutoCloseable {
 
     void started(AppId app, Duration took) {
         Timer.builder("carrel.session.start")
-                .description("Time that a session takes to become ready after it is requested")
+                .description("Time from the request for a session until the session is ready")
                 .tag("app", app.value())
                 .serviceLevelObjectives(START_BUCKETS)
                 .register(registry)
@@ -136,7 +142,7 @@ public final class Metrics implements AutoCloseable {
 
     void startFailed(AppId app, End end) {
         Counter.builder("carrel.session.start.failures")
-                .description("Sessions that ended before they were ready")
+                .description("Number of sessions that ended before they became ready")
                 .tag("app", app.value())
                 .tag("cause", word(end))
                 .register(registry)
@@ -145,7 +151,7 @@ public final class Metrics implements AutoCloseable {
 
     void ended(AppId app, End end) {
         Counter.builder("carrel.session.ends")
-                .description("Sessions that ended after they were ready")
+                .description("Number of sessions that started successfully and later ended")
                 .tag("app", app.value())
                 .tag("reason", word(end))
                 .register(registry)
@@ -163,7 +169,7 @@ public final class Metrics implements AutoCloseable {
             case Begun.Impossible impossible -> "impossible";
         };
         Counter.builder("carrel.begin")
-                .description("Requests to start a session, by outcome")
+                .description("Number of requests to start a session, by outcome")
                 .tag("answer", word)
                 .register(registry)
                 .increment();

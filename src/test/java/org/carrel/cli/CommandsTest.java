@@ -739,7 +739,7 @@ class CommandsTest {
     void a_script_that_does_not_say_yes_is_told_what_was_lost() {
         begin("ada", "default");
         assertThat(run("stop", "faithful")).isZero();
-        assertThat(errors()).contains("Stopping ada's session faithful, started 3 min ago, discards its unsaved work.");
+        assertThat(errors()).contains("Stopping ada's session faithful, started 3 min ago. Unsaved work is lost.");
         environment.put("CARREL_TOKEN", tokenOf("root", Scope.ADMIN));
         assertThat(run("forget", "0000000000000007", "--revoke")).isZero();
         assertThat(errors()).contains("Users have lost their sessions on node n7.");

@@ -71,7 +71,7 @@ class ProxySignInTest {
         visitor.namedAt = "/sign-in";
         Answer.Whole answer = visitor.visit("/usage?from=1");
         assertThat(answer.status()).isEqualTo(500);
-        assertThat(text(answer)).contains("but not for /usage", "proxy_set_header X-Remote-User");
+        assertThat(text(answer)).contains("but not on requests to /usage", "proxy_set_header X-Remote-User");
         visitor.namedAt = "";
         assertThat(text(visitor.visit("/"))).as("once it is mended").contains("\"user\":\"ada\"");
     }
