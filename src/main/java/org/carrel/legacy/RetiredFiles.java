@@ -34,6 +34,11 @@ final class RetiredFiles {
                 && !(Files.size(file) == NOTICE.length && Arrays.equals(Files.readAllBytes(file), NOTICE));
     }
 
+    static boolean isDone(Path stateDirectory) throws IOException {
+        Path file = stateDirectory.resolve(LegacyCredentials.TOKENS_FILE);
+        return Files.isRegularFile(file) && !hasData(file);
+    }
+
     /// Can be repeated after a crash. The notices come first, so an earlier version never sees only some of its files.
     /// @param files relative to the state directory
     static void retire(Path stateDirectory, List<Path> files) throws IOException {

@@ -83,6 +83,7 @@ import org.carrel.legacy.LegacyGrants;
 import org.carrel.legacy.LegacyMetadata;
 import org.carrel.legacy.LegacyNotice;
 import org.carrel.legacy.LegacyPoolOverrides;
+import org.carrel.legacy.LegacyUids;
 import org.carrel.legacy.LegacyUsers;
 import org.carrel.notice.Announcement;
 import org.carrel.notice.NoticeBoard;
@@ -222,6 +223,7 @@ public final class Server implements AutoCloseable {
             accounts = register;
             legacy.add(new LegacyUsers(store, register));
             register.follow(usersFile);
+            legacy.add(new LegacyUids(register));
             users = usersFile.or(register);
             statuses = new UserStatuses(accounts, this::statusOf, users::version);
             enrolments = new ProviderEnrolments(
