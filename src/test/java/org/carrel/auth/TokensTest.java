@@ -109,6 +109,6 @@ class TokensTest {
     void a_damaged_file_stops_the_start_and_says_what_to_do() throws IOException {
         tokens.make(ADA, Set.of(Scope.USE), DAY);
         Files.writeString(directory.resolve("tokens.jsonl"), "{\"key\":\"dig\n");
-        assertThatThrownBy(this::open).hasMessageContaining("any tokens in the file are lost");
+        assertThatThrownBy(this::open).hasMessageContaining("any tokens in the damaged file are lost");
     }
 }
