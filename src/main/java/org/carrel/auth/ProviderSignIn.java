@@ -237,8 +237,8 @@ public final class ProviderSignIn {
             return provider.get().signOut(known[1], ours(provider.get()).signedOut());
         } catch (IOException silent) {
             LOG.warn(
-                    "the user signed out of Carrel, but could not be signed out"
-                            + " at the identity provider provider={} because=\"{}\"",
+                    "could not sign the user out at the identity provider; the user"
+                            + " is signed out of Carrel only provider={} because=\"{}\"",
                     known[0],
                     silent.getMessage());
             return Optional.empty();

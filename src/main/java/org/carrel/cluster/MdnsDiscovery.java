@@ -122,7 +122,7 @@ final class MdnsDiscovery implements AutoCloseable {
             minute = now;
             long over = heard.getAndSet(0) - HEARD_MOST;
             if (over > 0)
-                log.warn("ignored some mDNS names because too many names arrived within one minute count={}", over);
+                log.warn("ignored some mDNS announcements because too many arrived within one minute count={}", over);
         }
         if (heard.incrementAndGet() <= HEARD_MOST) return true;
         passedOver.incrementAndGet();

@@ -200,8 +200,8 @@ final class MembershipRun {
     /// Ends this run; the next finds the other island remembered.
     private void merge(String where, Island theirs) {
         log.info(
-                "the cluster is split into separate groups of nodes; this node will leave its group"
-                        + " and join the other group island={} other_island={} address={} reachable={}",
+                "the cluster is split; this node will leave its partition and join the"
+                        + " other partition island={} other_island={} address={} reachable={}",
                 island,
                 theirs.id(),
                 where,

@@ -39,9 +39,8 @@ final class PhiFailureDetectors implements AutoCloseable {
     static PhiFailureDetectors named(String id) {
         PhiFailureDetectors registry = OPEN.get(id);
         if (registry == null)
-            throw new IllegalStateException(
-                    "this node's cluster membership service has stopped, so its failure detector registry " + id
-                            + " no longer exists");
+            throw new IllegalStateException("the failure detector registry " + id
+                    + " no longer exists, because the cluster membership service has stopped");
         return registry;
     }
 

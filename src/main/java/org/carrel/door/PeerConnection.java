@@ -199,7 +199,7 @@ final class PeerConnection {
                         context,
                         false,
                         peer.isEmpty()
-                                ? "its certificate was rejected"
+                                ? "that node's certificate was rejected"
                                 : "that node does not support the protocol " + protocol.alpn());
                 return;
             }

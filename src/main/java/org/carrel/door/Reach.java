@@ -62,7 +62,7 @@ public final class Reach implements AutoCloseable {
             case Carrier.Near(Endpoint endpoint) -> near(endpoint, open, owner, client, handler);
             case Carrier.Rented _ ->
                 loop.newFailedFuture(
-                        new IOException("a connection to a service's TCP port cannot be forwarded to a pool machine"));
+                        new IOException("TCP connections to a service cannot be forwarded to a cloud machine"));
             case Carrier.Far(SocketAddress door, AccessRequest accessRequest) ->
                 far.map(it -> it.open(door, Preface.of(accessRequest).of(client), patience, handler))
                         .orElseGet(() -> loop.newFailedFuture(new IOException(

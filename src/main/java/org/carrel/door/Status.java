@@ -18,7 +18,7 @@ public enum Status {
     BROKEN(8, "internal error on the session's node"),
     ROLE(9, "this node's certificate does not grant the gateway role"),
     /// to word that was left
-    ROOM(10, "the service may now be able to accept another connection");
+    ROOM(10, "the service may have free capacity again; retry the connection");
 
     private final int code;
     private final String sentence;

@@ -53,25 +53,17 @@ final class AccessCache implements AutoCloseable {
             Principal service = new Principal(Role.SERVICE.of(app.value()), Set.of(), Set.of(Scope.USE));
             Verdict verdict = admission.admit(new AccessRequest(copy, service, AccessRequest.Traffic.TCP));
             if (verdict instanceof Verdict.Open open) return Optional.of(keep(new Leave(copy, open, owner(open))));
-            log.info(
-                    "could not get permission to connect to a service replica app={} session={} verdict={}",
-                    app,
-                    copy,
-                    verdict);
+            log.info("access to a service replica was not granted app={} session={} verdict={}", app, copy, verdict);
         } catch (IOException gone) {
             log.info(
-                    "could not get permission to connect to a service replica app={} session={} cause=\"{}\"",
+                    "could not check access to a service replica app={} session={} cause=\"{}\"",
                     app,
                     copy,
                     gone.toString());
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException broken) {
-            log.error(
-                    "could not check the permission to connect to a service replica app={} session={}",
-                    app,
-                    copy,
-                    broken);
+            log.error("could not check access to a service replica app={} session={}", app, copy, broken);
         }
         return Optional.empty();
     }

@@ -57,8 +57,8 @@ final class Encryption {
         } catch (IOException | RuntimeException unusable) {
             refused = now;
             log.error(
-                    "could not reload the TLS certificates for the TCP ports of"
-                            + " services; the current certificates stay in use why=\"{}\"",
+                    "could not reload the TLS certificates for service ports;"
+                            + " the current certificates stay in use why=\"{}\"",
                     unusable.getMessage());
         }
     }

@@ -474,10 +474,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
         }
         byte[] early = reader.waitingBytes();
         if (early.length > Departure.EARLY_BYTES) {
-            fail(
-                    431,
-                    "Carrel is restarting, and the request headers are too"
-                            + " large to pass to the new process; try again");
+            fail(431, "the request headers are too large to process while Carrel is restarting; try again");
             return;
         }
         if (to.give(new Kept(early), channel)) channel.close();

@@ -168,8 +168,8 @@ public final class Gateway implements Departure.Leaving, AutoCloseable {
             return Optional.of(LocalListener.open(path, group, channel -> workers.get(channel.eventLoop())));
         } catch (IOException | RuntimeException without) {
             log.warn(
-                    "could not open the local socket; without it, `carrel` commands"
-                            + " on this node will need a token path={} cause=\"{}\"",
+                    "could not open the local socket, so `carrel` commands on"
+                            + " this node will need a token path={} cause=\"{}\"",
                     path,
                     without.toString());
             return Optional.empty();

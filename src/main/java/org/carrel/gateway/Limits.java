@@ -50,12 +50,12 @@ public record Limits(Sizes sizes, Counts counts, Silences silences) {
             require(requestsPerConnection > 0, "the limit on requests per connection must be at least 1");
             require(
                     pagesAtOnce > 0 && eventStreams >= 0,
-                    "the gateway must allow at least 1 concurrent page request,"
-                            + " and the limit on event streams must not be negative");
+                    "the limit on concurrent page requests must be at least 1,"
+                            + " and the limit on event streams must be at least 0");
             require(
                     upstreamPerSession > 0 && idleUpstreamPerSession >= 0,
-                    "the gateway must allow at least 1 connection per session, and"
-                            + " the limit on idle connections must not be negative");
+                    "the limit on connections per session must be at least 1,"
+                            + " and the limit on idle connections must be at least 0");
         }
     }
 

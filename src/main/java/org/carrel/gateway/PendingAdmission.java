@@ -60,7 +60,7 @@ final class PendingAdmission implements Exchange {
             Thread.currentThread().interrupt();
         } catch (RuntimeException broken) {
             log.error(
-                    "could not check whether the user may access the session session={} request={}",
+                    "could not check whether the user has access to a session session={} request={}",
                     key.session(),
                     to.id(),
                     broken);

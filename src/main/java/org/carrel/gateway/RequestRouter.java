@@ -33,9 +33,9 @@ final class RequestRouter {
 
     private static final String INTERFACE = "/api/";
     private static final String HEALTH = "/health/";
-    private static final String UNTRUSTED = "This app was published by a user. It is blocked at this address"
-            + " because it could act with your permissions. Open the portal by its"
-            + " host name, or ask an administrator to mark the app as trusted.";
+    private static final String UNTRUSTED = "This app was published by a user and is blocked at this address, where"
+            + " the app's code could use your permissions. Open the portal by its host"
+            + " name, or ask an administrator to mark the app as trusted.";
 
     private final Loop loop;
     private final GatewayParts parts;

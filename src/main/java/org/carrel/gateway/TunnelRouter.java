@@ -66,7 +66,7 @@ final class TunnelRouter {
         if (head.isEmpty())
             return new Decision.Reply(text(
                             426,
-                            "you have access to this service, but it accepts only WebSocket"
+                            "you have access to this service, but this URL accepts only WebSocket"
                                     + " connections. To connect through a local port, run `carrel tunnel`")
                     .with("Upgrade", "websocket"));
         int port = ((InetSocketAddress) client.channel.remoteAddress()).getPort();

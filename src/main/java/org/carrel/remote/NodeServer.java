@@ -326,7 +326,7 @@ public final class NodeServer implements Calls, AutoCloseable {
     <Q, A> A legacy(String path, Peer peer, Q asked) throws IOException, InterruptedException {
         LegacyCall<Q, A> call = (LegacyCall<Q, A>) parts.legacy()
                 .call(path)
-                .orElseThrow(() -> new IllegalArgumentException("this node does not answer " + path));
+                .orElseThrow(() -> new IllegalArgumentException("this node does not support the call " + path));
         return call.answer(
                 new LegacyCall.Caller(
                         peer.node(),

@@ -41,7 +41,7 @@ final class RemoteLeases implements AutoCloseable {
         if (held.size() >= MOST) {
             lease.close();
             throw new IllegalArgumentException(
-                    "this node has reached its limit of session connections from other gateways");
+                    "other gateways have too many open connections to the sessions on this node");
         }
         byte[] bytes = new byte[12];
         random.nextBytes(bytes);

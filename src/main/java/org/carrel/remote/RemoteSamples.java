@@ -83,8 +83,8 @@ final class RemoteSamples {
             case "warn" -> new IdleVerdict.Warn(words.reason(), stopsAt, anyway);
             case "stop" -> new IdleVerdict.Stop(words.reason());
             default ->
-                throw new IllegalArgumentException("the node sent the result of an idle check, but this"
-                        + " version of Carrel does not recognize the result");
+                throw new IllegalArgumentException(
+                        "the node sent an idle check result that this version of Carrel does not recognize");
         };
     }
 

@@ -242,8 +242,7 @@ final class Wire {
         try {
             return Json.readAnswer(body, type);
         } catch (IOException senseless) {
-            throw new IllegalArgumentException(
-                    "the message does not have the format that this call expects", senseless);
+            throw new IllegalArgumentException("the message from the other node has an unexpected format", senseless);
         }
     }
 

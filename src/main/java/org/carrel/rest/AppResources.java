@@ -59,12 +59,12 @@ final class AppResources {
                 Route.get(
                                 ApiWords.APPS + "/{id}/choices",
                                 "getChoices",
-                                "List an app's startup options. Each option includes the estimated wait for a session")
+                                "List an app's startup options, with the estimated waiting time for each option")
                         .to(AccessRule.USE)
                         .parameter(
                                 "chosen",
                                 Type.TEXT,
-                                "specify the startup options that are already selected,"
+                                "list the startup options that you have already selected,"
                                         + " as NAME=VALUE pairs. Example: size=large,r=4.5")
                         .answers(
                                 200,

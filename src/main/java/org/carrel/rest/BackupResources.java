@@ -37,14 +37,15 @@ final class BackupResources {
                         .answers(
                                 201,
                                 new Shape.Record(BackupInfo.class),
-                                "the backup has started; download its pieces in order")
+                                "the backup has started; the backup is split into"
+                                        + " numbered pieces, which you must download in order")
                         .fails(409, "other backups are already in progress")
                         .by(this::begin),
                 Route.get(
                                 ApiWords.BACKUPS + "/{id}/{piece}",
                                 "getBackupPiece",
-                                "Download one piece of a backup. You can request the next piece, or the"
-                                        + " previous piece again. This request must be sent to a node's local socket")
+                                "Download one piece of a backup. Request the pieces in order; only the most recent"
+                                        + " piece can be requested again. This request must be sent to a node's local socket")
                         .to(AccessRule.ADMIN)
                         .answers(
                                 200,

@@ -30,8 +30,8 @@ import org.carrel.rest.Route.Shape;
 final class CourseResources {
     private static final String ONE = ApiWords.COURSES + "/{id}";
     private static final String NONE = "the course does not exist, or you do not manage the course's apps";
-    private static final String FIXED = "the course cannot be changed: either it is defined in"
-            + " the settings file, or this node is not a gateway";
+    private static final String FIXED = "the course cannot be changed: either the course is defined"
+            + " in the settings file, or this node is not a gateway";
 
     private final Courses courses;
     private final History history;
@@ -55,7 +55,7 @@ final class CourseResources {
                         .answers(
                                 200,
                                 new Shape.ListOf(CourseInfo.class),
-                                "the response lists the courses, sorted by their next meeting")
+                                "the response lists the courses, sorted by the time of their next meeting")
                         .by(call -> ApiCall.json(
                                 200, new Items<>(mapper.infos(managed(call).toList())))),
                 Route.get(
@@ -157,8 +157,8 @@ final class CourseResources {
         if (Courses.isOfSettings(course))
             throw call.refuse(
                     409,
-                    "this course is defined in the app's warm.calendar"
-                            + " setting; change the course in that setting");
+                    "this course is defined in the settings file; to change"
+                            + " the course, edit the app's warm.calendar setting");
         if (!courses.isHeard().getAsBoolean())
             throw call.refuse(409, "this node does not have the gateway role; schedule the course on a gateway node");
         return course;

@@ -89,8 +89,8 @@ final class HomeResources {
                                 "the user does not exist, or you asked about another user and are not an administrator")
                         .fails(
                                 409,
-                                "the home directory was not restored: either it has no"
-                                        + " replica, or the node that stores it is still reachable")
+                                "the home directory was not restored: either no replica exists,"
+                                        + " or the node that stores the original is still reachable")
                         .by(this::restore),
                 Route.post(ONE + "/move", "moveHome", "Move a user's home directory to another node")
                         .to(AccessRule.ADMIN)

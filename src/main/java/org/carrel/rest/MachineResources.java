@@ -69,7 +69,7 @@ final class MachineResources {
                         .answers(
                                 204,
                                 new Shape.Nothing(),
-                                "the machine is terminated, and any unsaved work on it is lost")
+                                "your cloud machine will be terminated, and any unsaved work on it will be lost")
                         .fails(404, "the app does not exist, or you do not have access to it")
                         .fails(503, "the node that manages the machine pool is not responding")
                         .by(this::giveBack));

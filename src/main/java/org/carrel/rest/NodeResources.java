@@ -73,7 +73,7 @@ final class NodeResources {
                         .answers(
                                 200,
                                 new Shape.Record(NodeList.class),
-                                "the nodes; the list is incomplete if 'missing' names any node")
+                                "the response lists the nodes. If the field 'missing' is not empty, the list is incomplete")
                         .by(this::list),
                 Route.get(ONE, "getNode", "Get a node")
                         .to(AccessRule.USE)
@@ -108,12 +108,15 @@ final class NodeResources {
                         .fails(404, "the node does not exist")
                         .fails(
                                 409,
-                                "the node was not removed because it is still reachable. With 'revoke', this"
-                                        + " status means that the node that handled the request cannot revoke nodes")
+                                "the node was not removed because it is still reachable, or because you"
+                                        + " requested 'revoke' from a node that cannot revoke other nodes")
                         .by(this::forget),
                 Route.get(ApiWords.TIMELINE, "timeline", "List recent node events, newest first")
                         .to(AccessRule.USE)
-                        .answers(200, new Shape.ListOf(HappenedInfo.class), "at most " + NodeTimeline.MOST + " events")
+                        .answers(
+                                200,
+                                new Shape.ListOf(HappenedInfo.class),
+                                "the response lists at most " + NodeTimeline.MOST + " events")
                         .by(_ -> ApiCall.json(200, new Items<>(nodeTimeline.happened()))),
                 Route.get(
                                 ApiWords.GUESTS,
@@ -209,8 +212,8 @@ final class NodeResources {
             case ShutOuts.Answer.Unknown() ->
                 throw apiCall.refuse(
                         404,
-                        UnknownNames.noNode(views.current())
-                                + "; if the node is no longer listed, find its ID in the log and specify that ID");
+                        UnknownNames.noNode(views.current()) + "; for a node that has left the cluster, specify the"
+                                + " node ID from the log instead of the name");
             case ShutOuts.Answer.Impossible(var why) -> throw apiCall.refuse(409, why);
         };
     }

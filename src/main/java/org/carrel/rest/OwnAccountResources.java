@@ -45,8 +45,8 @@ final class OwnAccountResources {
                         .answers(
                                 200,
                                 new Shape.Record(ConfirmationAnswer.class),
-                                "your password was confirmed. The response contains a"
-                                        + " confirmation value, which you must send with each sensitive change")
+                                "your password was confirmed. Send the confirmation value from this"
+                                        + " response with each request that makes a sensitive change")
                         .fails(409, "the request was not authenticated with a browser cookie")
                         .fails(429, "too many password attempts; the Retry-After header says when to try again")
                         .by(this::confirm),
@@ -65,7 +65,9 @@ final class OwnAccountResources {
                                 204,
                                 new Shape.Nothing(),
                                 "the password was changed, and you are signed out in your other browsers")
-                        .fails(409, "your password is managed outside Carrel; the 'detail' field says where")
+                        .fails(
+                                409,
+                                "your password is managed outside Carrel; the 'detail' field says where to change it")
                         .fails(429, "too many password attempts; the Retry-After header says when to try again")
                         .by(this::changePassword));
     }

@@ -19,9 +19,9 @@ final class PoolMapper {
             "this machine was launched by another pool manager or with different settings."
                     + " Check whether anyone is using the machine. If not, terminate the machine";
 
-    private static final String NOT_THERE = "this pool slot is blocked by an earlier launch request that used"
-            + " different parameters. The cloud provider lists no machine for that"
-            + " request, so the slot will be free again in a few minutes";
+    private static final String NOT_THERE =
+            "this pool slot is blocked by an earlier launch request with different parameters. No"
+                    + " machine is running for that request. The slot will be free again in a few minutes";
 
     private PoolMapper() {}
 

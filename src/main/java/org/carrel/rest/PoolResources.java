@@ -47,7 +47,8 @@ final class PoolResources {
                 change(
                                 "resize",
                                 "resizePool",
-                                "Resize a pool. The new size applies until you change the pool's size in the settings file")
+                                "Resize a pool. The new size overrides the size in the"
+                                        + " settings file until that setting is changed")
                         .takes(PoolSizeRequest.class)
                         .by(this::resize),
                 change(

@@ -119,8 +119,7 @@ final class PublishedResources {
                         .answers(
                                 202,
                                 new Shape.Record(PublishedDeployment.class),
-                                "the deployment was created. If the version has already"
-                                        + " been built, the deployment finishes immediately")
+                                "the deployment was created; request the deployment's log to follow its progress")
                         .by(refusing(this::deploy)),
                 Route.get(ONE + "/deployments/{id}", "deploymentLog", "Get the status and the log of a deployment")
                         .to(AccessRule.USE_OR_PUBLISH)
@@ -165,8 +164,8 @@ final class PublishedResources {
                 changing(Route.post(
                                 ONE + "/trust",
                                 "trustPublished",
-                                "Mark a published app as trusted (administrators only). A"
-                                        + " trusted app can run under the portal's host name"))
+                                "Mark a published app as trusted (administrators only). Trusted"
+                                        + " apps may be served from the same host name as the portal"))
                         .takes(PublishedTrustRequest.class)
                         .answers(200, APP, "the updated app")
                         .by(refusing(this::trust)));

@@ -74,8 +74,8 @@ final class QuotaResources {
                         .answers(
                                 200,
                                 new Shape.ListOf(QuotaInfo.class),
-                                "the response lists the quota of each user who has a session,"
-                                        + " a temporary quota increase, or recorded session time")
+                                "the response lists the quotas of active users: those with a"
+                                        + " session, a temporary quota increase, or recorded session time")
                         .by(this::list),
                 Route.get(ONE, "getQuota", "Get a user's quota and usage. Only administrators can specify another user")
                         .to(AccessRule.USE)
@@ -104,7 +104,8 @@ final class QuotaResources {
                         .fails(404, "the temporary quota increase does not exist")
                         .fails(
                                 503,
-                                "only from a node of an earlier version: the node that stores the increase is not responding")
+                                "the node that stores the quota increase is not responding."
+                                        + " Only older versions of Carrel return this status")
                         .by(this::end));
     }
 

@@ -46,7 +46,7 @@ final class RosterResources {
                         .parameter(
                                 "apply",
                                 Parameter.Type.YES_OR_NO,
-                                "import the users. Without this parameter, the request only previews the import")
+                                "set to true to import the users. By default, the request only previews the import")
                         .parameter(
                                 "groups",
                                 Parameter.Type.TEXT,

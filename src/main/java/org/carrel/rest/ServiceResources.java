@@ -116,7 +116,7 @@ final class ServiceResources {
                     .launch(app.id(), copies)
                     .orElseThrow(() -> apiCall.refuse(
                             409,
-                            "another launch of " + app.id()
+                            "another launch of the service " + app.id()
                                     + " is in progress on this node; wait for that launch to finish"));
             LOG.info("service launch requested app={} copies={} by={}", app.id(), copies, asker.user());
             audit.note(Entry.of(What.SERVICE_LAUNCH, asker.user(), Entry.OK)

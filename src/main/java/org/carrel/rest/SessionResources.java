@@ -119,8 +119,8 @@ final class SessionResources {
                                         + " reached your quota; the 'detail' field says what to do")
                         .fails(
                                 503,
-                                "the session cannot start yet, because the nodes are full or draining or you"
-                                        + " are waiting in line. The Retry-After header says when to try again")
+                                "the session cannot start yet, because no node has free capacity, the nodes are"
+                                        + " draining, or you are waiting in line. The Retry-After header says when to try again")
                         .by(this::start),
                 Route.get(ONE, "getSession", "Get a session")
                         .to(AccessRule.USE)
@@ -157,8 +157,8 @@ final class SessionResources {
                         .answers(200, new Shape.Text(), "the log lines, oldest first")
                         .fails(
                                 403,
-                                "the session belongs to a published app that you do not"
-                                        + " own; the 'detail' field says whom to contact")
+                                "only the owners of a published app can read its"
+                                        + " log; the 'detail' field says whom to contact")
                         .fails(404, "the session does not exist or belongs to another user")
                         .by(this::log));
     }
@@ -201,8 +201,8 @@ final class SessionResources {
         if (apiCall.request().proof() == Proof.LOCAL)
             throw apiCall.refuse(
                     403,
-                    "this request must be made as a user, but the node's local socket"
-                            + " does not identify a user; send a token that belongs to a user");
+                    "this request must be made as a user, and requests on the node's"
+                            + " local socket have no user; send a token that belongs to a user");
         StartRequest wanted = apiCall.body(StartRequest.class);
         SessionKey key = key(wanted.app(), wanted.name(), apiCall, appCatalog);
         SessionRequest request = wanted(key, wanted, apiCall);

@@ -96,8 +96,8 @@ final class SharingResources {
                         .answers(
                                 200,
                                 sharing,
-                                "the response contains the sharing state of the session. If the app does not"
-                                        + " require the owner's approval, the administrator joins immediately")
+                                "your request was sent to the session's owner, or you joined"
+                                        + " immediately because the app does not require approval")
                         .fails(404, ABSENT)
                         .fails(409, REFUSED)
                         .by(this::ask),
@@ -161,8 +161,8 @@ final class SharingResources {
         if (apiCall.asker().user() instanceof UserId user) return user;
         throw apiCall.refuse(
                 403,
-                "this request must be made as a user, but the node's local socket"
-                        + " does not identify a user; send a token that belongs to a user");
+                "this request must be made as a user, and requests on the node's"
+                        + " local socket have no user; send a token that belongs to a user");
     }
 
     private static UserId user(ApiCall apiCall) {

@@ -51,7 +51,10 @@ final class ShutOutResources {
                                 new Shape.Record(ShutOutInfo.class),
                                 "the node is no longer revoked and can connect to the cluster again")
                         .fails(404, "no revoked node has this name or ID")
-                        .fails(409, "this node cannot undo revocations, or several revoked nodes have the given name")
+                        .fails(
+                                409,
+                                "several revoked nodes have this name, or the node that"
+                                        + " received the request cannot undo revocations")
                         .by(this::letIn));
     }
 

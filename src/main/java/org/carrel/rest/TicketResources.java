@@ -69,8 +69,8 @@ final class TicketResources {
                         .answers(
                                 204,
                                 new Shape.Nothing(),
-                                "the session request was canceled; if the request already"
-                                        + " started a session, that session will be stopped")
+                                "your request for a session was canceled. If the"
+                                        + " session has already started, it will be stopped")
                         .fails(404, "the app does not exist, or you do not have access to it")
                         .by(this::callOff));
     }

@@ -37,12 +37,14 @@ final class UsageResources {
         return List.of(Route.get(ApiWords.USAGE, "usage", "Get a usage report with hours, CPU, memory and cost")
                 .to(AccessRule.USE)
                 .parameter(
-                        "by", Type.TEXT, "group the report by `user` (the default), `group`, `app`, `place` or `all`")
+                        "by",
+                        Type.TEXT,
+                        "group the report rows by `user` (the default), `group`, `app`, `place` or `all`")
                 .parameter(
                         "from",
                         Type.TEXT,
-                        "start the report on this date, such as 2026-12-01. The default"
-                                + " is the first day of the month in which the report ends")
+                        "start the report on this date, such as 2026-12-01. By default, the"
+                                + " report starts on the first day of the month of the `to` date")
                 .parameter("to", Type.TEXT, "include usage up to the end of this date. The default is today")
                 .parameter(
                         "step",

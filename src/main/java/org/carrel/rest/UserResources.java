@@ -65,7 +65,8 @@ final class UserResources {
                 Route.post(
                                 ApiWords.USERS,
                                 "addUser",
-                                "Add a user. You can set the password, or get an invitation link that lets the user set it")
+                                "Add a user. Either set the user's password, or get an"
+                                        + " invitation link so that the user can choose a password")
                         .to(AccessRule.ADMIN_PASSWORD)
                         .takes(NewUserRequest.class)
                         .answers(
@@ -117,16 +118,17 @@ final class UserResources {
                                 200,
                                 new Shape.Record(UserInvitation.class),
                                 "the invitation link was created; the link is shown only in this response")
-                        .fails(404, "the user does not exist or is defined in a users file")
+                        .fails(404, "the user does not exist, or can only be changed in a users file")
                         .fails(409, "the user signs in through an identity provider and has no password in Carrel")
                         .by(this::invite),
                 Route.delete(
                                 ONE,
                                 "removeUser",
-                                "Remove a user. Their app sessions are stopped, and their files are set aside")
+                                "Remove a user. The user's app sessions are stopped. The user's"
+                                        + " files are kept and can be handed over to another user")
                         .to(AccessRule.ADMIN_PASSWORD)
                         .answers(204, new Shape.Nothing(), "the user was removed and can no longer sign in")
-                        .fails(404, "the user does not exist or is defined in a users file")
+                        .fails(404, "the user does not exist, or can only be changed in a users file")
                         .fails(409, "the user cannot be removed right now; the 'detail' field says why")
                         .by(this::remove),
                 Route.post(
@@ -136,7 +138,7 @@ final class UserResources {
                         .to(AccessRule.ADMIN_PASSWORD)
                         .takes(HandOverRequest.class)
                         .answers(204, new Shape.Nothing(), "the files and apps now belong to the other user")
-                        .fails(409, "there is no such removed user, or the receiving user does not exist")
+                        .fails(409, "no removed user has this name, or the new owner does not exist")
                         .by(this::handOver),
                 Route.post(
                                 ApiWords.OPEN_INVITATIONS,
@@ -163,7 +165,7 @@ final class UserResources {
         return Route.post(ONE + "/" + verb, id, summary)
                 .to(AccessRule.ADMIN_PASSWORD)
                 .answers(200, new Shape.Record(UserInfo.class), "the updated user")
-                .fails(404, "the user does not exist or is defined in a users file")
+                .fails(404, "the user does not exist, or can only be changed in a users file")
                 .fails(409, "the user cannot be changed; the 'detail' field says why");
     }
 
@@ -318,8 +320,8 @@ final class UserResources {
                 || !names.stream().allMatch(it -> it != null && it.matches("[a-zA-Z0-9_][a-zA-Z0-9_.@-]{0,63}")))
             throw apiCall.refuse(
                     400,
-                    "groups: must be at most 64 group names. A name can contain"
-                            + " only letters, digits and the characters `_ . @ -`");
+                    "groups: must be a list of at most 64 group names. A name can"
+                            + " contain only letters, digits and the characters `_ . @ -`");
         return Set.copyOf(names);
     }
 

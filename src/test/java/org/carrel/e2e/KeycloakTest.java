@@ -219,8 +219,7 @@ class KeycloakTest {
                 "the news",
                 Duration.ofMinutes(1),
                 () -> cluster.nodes().stream()
-                        .anyMatch(gateway ->
-                                gateway.outputText().contains("suspended after identity provider check user=cleo")));
+                        .anyMatch(gateway -> gateway.outputText().contains("did not confirm the account user=cleo")));
         long heard = System.nanoTime();
         home.waitForURL(SIGN_IN);
         // nobody can work on it any more: the bar's card lies over the app

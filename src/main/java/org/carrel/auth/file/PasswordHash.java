@@ -56,7 +56,8 @@ public record PasswordHash(String text) {
             if (cost < 4 || cost > MAX_COST)
                 throw new IllegalArgumentException("a bcrypt hash must have a cost from 4 to 14");
         } else {
-            throw new IllegalArgumentException("the password must be hashed: $argon2id$v=19$… or $2y$…");
+            throw new IllegalArgumentException(
+                    "the password must be hashed with argon2id ($argon2id$v=19$…) or bcrypt ($2y$…)");
         }
     }
 

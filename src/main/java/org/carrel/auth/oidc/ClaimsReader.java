@@ -33,8 +33,8 @@ record ClaimsReader(String username, List<String> groups) {
     Claims claims(Subject subject, Map<String, Object> told) {
         if (!(told.get(username) instanceof String name) || name.isBlank())
             throw new IllegalArgumentException("the identity provider did not send the claim `" + username
-                    + "`; add the claim at the provider, or set `username` to one of the claims that it sent: "
-                    + told.keySet());
+                    + "`; add the claim at the provider, or set `username`"
+                    + " to one of the claims that the provider sent: " + told.keySet());
         Optional<Set<String>> found = groups(told);
         return new Claims(
                 subject, name.strip(), found.isPresent() || areElsewhere(told) ? found : Optional.of(Set.of()));

@@ -183,8 +183,8 @@ public final class OidcProvider implements RedirectProvider {
         if (attempt.anew()) {
             Date asked = claims.getDateClaim("auth_time");
             if (asked == null)
-                return new Verdict.Refused("the ID token has no `auth_time` claim; enable the claim at the"
-                        + " identity provider. It may be listed under optional claims");
+                return new Verdict.Refused(
+                        "the ID token has no `auth_time` claim; enable this optional claim at the identity provider");
             if (asked.toInstant().isBefore(attempt.began().minus(SKEW)))
                 return new Verdict.Refused("the identity provider did not re-authenticate the user");
         }

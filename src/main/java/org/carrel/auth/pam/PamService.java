@@ -27,9 +27,10 @@ public record PamService(String name, Optional<Path> directory) {
     /// @return a sentence when it asks for more than a password
     Optional<String> codes() {
         return OneTimeCodes.module(place(), name)
-                .map(module -> module + " asks for a one-time code, but the sign-in page has no field for it. Use a PAM"
-                        + " service without this module. Alternatively, add the forward_pass option to"
-                        + " pam_google_authenticator.so, so that users can type the code after their password");
+                .map(module -> module
+                        + " asks for a one-time code, but the sign-in page has no field for such a code. Use a PAM"
+                        + " service without this module. For pam_google_authenticator.so, you can instead add the"
+                        + " option forward_pass, which lets users type the code after their password");
     }
 
     private Path place() {

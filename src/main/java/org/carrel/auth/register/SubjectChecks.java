@@ -151,8 +151,8 @@ final class SubjectChecks {
     private boolean out(RegisteredUser user, String why) throws IOException, InterruptedException {
         if (user.provided().out().isPresent()) return true;
         LOG.info(
-                "suspended a user's access after a check with the"
-                        + " identity provider user={} provider={} cause=\"{}\"",
+                "suspended a user because the identity provider did not"
+                        + " confirm the account user={} provider={} cause=\"{}\"",
                 user.user(),
                 provider,
                 why);

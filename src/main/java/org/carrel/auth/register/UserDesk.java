@@ -71,8 +71,8 @@ public final class UserDesk {
                 new Outcome.Refused(name + " is defined in the users file on " + at
                         + "; choose a different name, or import that file with `carrel user import`");
             case Standing.Untold(var by) ->
-                new Outcome.Refused(by + " did not respond when Carrel checked its users file;"
-                        + " try again in a moment, or upgrade that node");
+                new Outcome.Refused(by + " did not respond, so its users file could not be checked; try again"
+                        + " in a moment, or upgrade that node if it runs an older version");
         };
     }
 
@@ -94,8 +94,8 @@ public final class UserDesk {
                 return new Outcome.Refused(
                         "the user " + name + " already exists; edit that user, or choose a different name");
             if (register.isFull())
-                return new Outcome.Refused(
-                        "the limit of " + UserRegister.USERS_MOST + " users, including removed ones, has been reached");
+                return new Outcome.Refused("the limit of " + UserRegister.USERS_MOST
+                        + " users has been reached; removed users count toward this limit");
             Administered initial = Administered.NEW
                     .withGroups(groups, register.writer())
                     .withPassword(password.map(PasswordHash::text).orElse(""), register.writer());
@@ -171,8 +171,8 @@ public final class UserDesk {
             return Optional.of("the user " + heir + " does not exist; add the user first");
         Optional<AccountId> removed = register.lastAbandoned(from);
         if (removed.isEmpty())
-            return Optional.of("there is nothing to hand over: no user named " + from
-                    + " has been removed, or that user's files and apps were already handed over. If " + from
+            return Optional.of("there is nothing to hand over from " + from
+                    + ". Files and apps can be handed over only once, and only from a removed user. If " + from
                     + " is still a user, remove that user first");
         register.handOver(removed.get(), register.idOf(heir));
         return Optional.empty();

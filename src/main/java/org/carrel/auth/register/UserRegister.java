@@ -345,9 +345,11 @@ public final class UserRegister implements UserDirectory, Accounts, Troubles {
                 problems.add(new Trouble(
                         "users",
                         "two users were created with the name " + user.id().firstName()
-                                + " while nodes could not reach each other; one of them is now named " + user.user(),
-                        "tell that user the new name. To change the name, remove the user, add a new user, and run `carrel user hand-over "
-                                + user.user() + " NEW_USER`"));
+                                + " while nodes could not reach each other; one of the two users is now named "
+                                + user.user(),
+                        "inform the renamed user. To use a different name, remove the"
+                                + " renamed user, add a new user, and run `carrel user hand-over " + user.user()
+                                + " NEW_USER`"));
         if (users.all().size() >= NEARLY_FULL)
             problems.add(new Trouble(
                     "users",

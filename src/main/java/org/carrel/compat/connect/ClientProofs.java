@@ -30,7 +30,8 @@ record ClientProofs(Publishing publishing, SignedTokens tokens, InstantSource wa
     private static final String TOKEN = "X-Auth-Token";
     private static final String NEW_KEY =
             "create an API key on your account page, or with: carrel token --scope publish";
-    private static final String ANEW = "in your publishing client, remove this server's account and then add it again";
+    private static final String ANEW =
+            "remove the account for this server from your" + " publishing client, and then add the account again";
 
     /// A client and no browser, whether or not its proof holds.
     static boolean areOffered(Request request) {

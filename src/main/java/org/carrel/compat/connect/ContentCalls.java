@@ -55,7 +55,9 @@ record ContentCalls(Publishing publishing) {
                     .findFirst();
         } catch (IllegalArgumentException broken) {
             throw new PublishRefusal(
-                    400, "the query string contains invalid percent-encoding; choose a name without the `%` character");
+                    400,
+                    "the query string contains invalid percent-encoding;"
+                            + " choose an app name without the `%` character");
         }
     }
 
@@ -80,10 +82,10 @@ record ContentCalls(Publishing publishing) {
         PublishedApp app = named.getFirst();
         throw new PublishRefusal(
                 409,
-                app.publisher() + " already has an app with this name, and you are one of the"
-                        + " app's owners. To publish to that app, specify the app ID " + app.guid()
-                        + " with appId, --app-id or --app, depending on your client. You only need"
-                        + " to do this once. To create your own app, choose a different name");
+                app.publisher() + " already has an app with this name, and you are one of the app's owners."
+                        + " To publish to that app for the first time, specify the app ID " + app.guid()
+                        + " (use appId, --app-id or --app, depending on your client)."
+                        + " To create your own app, choose a different name");
     }
 
     Answer.Whole create(ConnectCall call) throws PublishRefusal, IOException, InterruptedException {

@@ -36,7 +36,8 @@ final class TokenClaims {
     static Answer.Whole notYet() {
         return ConnectAnswers.error(
                 500,
-                "this client's token has not been confirmed or has expired. Add this server to your"
-                        + " publishing client. Then confirm the token on the page that opens in your browser");
+                "this client's token has not been confirmed or has expired. To get"
+                        + " a new token, add this server to your publishing client. Then"
+                        + " confirm the token on the page that opens in your browser");
     }
 }

@@ -117,7 +117,7 @@ public final class PiClusterFace implements RoutedHandler {
         try {
             Metadata now = metadata.change(change);
             log.info(
-                    "a service was turned on or off for this node service={} enabled={} by={}",
+                    "changed whether a service is enabled on this node service={} enabled={} by={}",
                     service.get(),
                     added.isPresent(),
                     by.user());

@@ -80,8 +80,8 @@ public final class PoolFace implements RoutedHandler {
             return Optional.of(UserId.ofClient(name.get())
                     .orElseThrow(() -> new Refused(
                             400,
-                            "userId: must be 1 to 64 characters (a-z 0-9 _ . @ -, no"
-                                    + " capitals) and must not start with `.`, `@` or `-`")));
+                            "userId: must be 1 to 64 lowercase letters, digits or the"
+                                    + " characters `_ . @ -`, and must not start with `.`, `@` or `-`")));
         }
     }
 
@@ -123,8 +123,10 @@ public final class PoolFace implements RoutedHandler {
                     want(
                             asked,
                             asked.text("purpose")
-                                    .orElseThrow(() -> new Refused(
-                                            400, "purpose: is required; specify a pool's purpose or name")));
+                                    .orElseThrow(
+                                            () -> new Refused(
+                                                    400,
+                                                    "purpose: is required; specify the name of a pool or the value of its `purpose` setting")));
                 case "GET_STATUS" -> status(asked);
                 case "DELETE" -> delete(asked);
                 default -> throw new Refused(400, "command: must be REQUEST_RSTUDIO, REQUEST, GET_STATUS or DELETE");
@@ -228,7 +230,7 @@ public final class PoolFace implements RoutedHandler {
         for (long until = System.nanoTime() + PATIENCE.toNanos(); isThere(id); Thread.sleep(LOOK))
             if (System.nanoTime() - until > 0)
                 throw new Refused(
-                        503, "the machine has not received the request to terminate yet; send the request again");
+                        503, "the termination request has not reached the machine yet; send the request again");
     }
 
     private boolean isThere(String id) throws IOException, InterruptedException, Refused {

@@ -109,8 +109,7 @@ public enum KnownField {
 
     static {
         if (values().length > Long.SIZE)
-            throw new IllegalStateException(
-                    "internal error: there are more known header names than bits in the mask that tracks them");
+            throw new IllegalStateException("internal error: too many known header names to fit in the bit mask");
         for (KnownField knownField : values()) for (String name : knownField.names) put(name, knownField);
         for (String name : ALLOWED) put(name, OTHER);
     }
