@@ -121,7 +121,11 @@ final class Adoption {
         try {
             if (!bound.equals(stored)) SharingFile.write(directory, bound);
         } catch (IOException e) {
-            log.warn("could not save the accounts of a session's participants session={} cause={}", id, e.toString());
+            log.warn(
+                    "could not save the account IDs of the users with"
+                            + " whom a session is shared session={} cause={}",
+                    id,
+                    e.toString());
         }
         return bound;
     }

@@ -176,7 +176,9 @@ record AgentParts(
                 runtimes.values().stream().filter(SessionRuntime::isUnwritten).toList();
         if (unwritten.isEmpty() || disk.obstacle().isPresent()) return;
         for (SessionRuntime runtime : unwritten) keep(runtime, known -> known);
-        log.info("saved the session records that were delayed by a full disk sessions={}", unwritten.size());
+        log.info(
+                "saved the session records that could not be written while the disk was full sessions={}",
+                unwritten.size());
     }
 
     Path socketDirectory(SessionId id) {

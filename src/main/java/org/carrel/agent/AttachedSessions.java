@@ -18,9 +18,9 @@ final class AttachedSessions {
         boolean sameFiles = kind.map(driver -> driver.keepsFiles(app))
                 .orElseGet(() -> app.where().files().orElse(false));
         if (sameFiles && !key.name().equals(SessionKey.DEFAULT_NAME))
-            return Optional.of(app.title()
-                    + " allows only one session per user, because a user's files are shared by all servers: open"
-                    + " the app without a session name (if each server has its own files, set files: false)");
+            return Optional.of(app.title() + " allows only one session per user, because all servers share the user's"
+                    + " files. Open the app without a session name. If each server has its own"
+                    + " files, an administrator can set `files: false` to allow more sessions");
         return here.sessions().values().stream()
                 .filter(session -> isOther(session, key))
                 .findFirst()

@@ -131,8 +131,8 @@ public final class ChildKeeper implements AutoCloseable {
             String said = String.valueOf(untold.getMessage());
             if (!said.equals(trouble))
                 log.warn(
-                        "could not list open client connections. Without this list, Carrel cannot stop a"
-                                + " computation when its client disconnects cause=\"{}\" next=\"modprobe unix_diag\"",
+                        "could not list open client connections, so Carrel cannot stop computations"
+                                + " whose clients have disconnected cause=\"{}\" next=\"modprobe unix_diag\"",
                         said);
             trouble = said;
         }

@@ -165,7 +165,7 @@ final class Journal {
             try {
                 write(record);
                 log.warn(
-                        "repaired a damaged session record from its second copy session={} from={}",
+                        "repaired a damaged session record by using its backup copy session={} from={}",
                         id,
                         first.isPresent() ? RECORD : COPY);
             } catch (IOException e) {

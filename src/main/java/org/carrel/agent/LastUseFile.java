@@ -34,7 +34,8 @@ record LastUseFile(Duration sinceInput, Duration sinceBusy) {
             return JUST_NOW;
         } catch (IOException | NumberFormatException broken) {
             log.warn(
-                    "could not read when a session was last used; its idle timer was reset file={} cause={}",
+                    "could not read the time of a session's last use, so"
+                            + " its idle timer was reset file={} cause={}",
                     directory,
                     broken);
         }

@@ -101,9 +101,8 @@ final class MetadataFile {
             if (!Files.exists(file)) return;
             Files.move(file, aside, java.nio.file.StandardCopyOption.REPLACE_EXISTING);
             log.error(
-                    "the node metadata file is damaged, and its entries are lost; the"
-                            + " file was renamed file={} next=\"inspect the file, then set the"
-                            + " missing entries again: carrel meta NODE key=value\"",
+                    "the node metadata file is damaged and was renamed; its entries are lost file={}"
+                            + " next=\"inspect the file, then set the missing entries again: carrel meta NODE key=value\"",
                     aside);
         } catch (IOException e) {
             log.error("could not rename the damaged node metadata file file={} cause=\"{}\"", file, e.toString());

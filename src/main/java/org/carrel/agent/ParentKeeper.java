@@ -143,7 +143,7 @@ final class ParentKeeper implements Troubles, AutoCloseable {
         return Optional.ofNullable(attempts.get(app))
                 .filter(attempt -> attempt.loaded().equals(loaded))
                 .flatMap(Attempt::refusal)
-                .orElse("the current version of the app has not been preloaded in a parent process yet");
+                .orElse("no parent process has loaded the current version of the app yet");
     }
 
     @Override

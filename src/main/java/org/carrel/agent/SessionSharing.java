@@ -102,7 +102,8 @@ final class SessionSharing {
                 .handle()
                 .filter(it -> it.launcher().equals(Seats.LAUNCHER))
                 .isPresent())
-            return Optional.of("this session cannot be shared, because the users of this app run in a single process");
+            return Optional.of(
+                    "this session cannot be shared, because a single process serves several users of this app");
         if (role == ShareRole.WORK) return Optional.empty();
         try {
             return driver.showsPages(record.get().served())

@@ -284,11 +284,7 @@ final class SessionStop {
             for (Path file : files) Files.deleteIfExists(file);
             Files.deleteIfExists(directory);
         } catch (NotDirectoryException e) {
-            log.warn(
-                    "the path of a session's socket directory is occupied by a"
-                            + " file that is not a directory session={} path={}",
-                    id,
-                    directory);
+            log.warn("a session's socket directory is not a directory session={} path={}", id, directory);
         } catch (IOException e) {
             log.warn("could not remove socket session={} cause={}", id, e.toString());
         }

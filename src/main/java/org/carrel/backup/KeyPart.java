@@ -30,7 +30,7 @@ public record KeyPart(Map<String, byte[]> files) implements Part {
         tar.finish();
         return files.isEmpty()
                 ? List.of("this node joined with a token and does not have the cluster's private key; create the"
-                        + " backup on a node that has the key. Example: the node where you ran `carrel init`")
+                        + " backup on a node that has the key, such as the node where you ran `carrel init`")
                 : List.of();
     }
 

@@ -45,7 +45,7 @@ public record ClusterReplicas(Views views, Nodes nodes) implements Replicas {
         List<Kept> some = all(PATIENCE_TO_RESTORE).kept().getOrDefault(user, List.of());
         if (some.isEmpty())
             return new Answer.Refused<>("no reachable server has a replica of the home directory of " + user
-                    + "; to create an empty home, run carrel home move " + user + " NODE --without-files");
+                    + "; to create an empty home directory, run: carrel home move " + user + " NODE --without-files");
         Kept newest = some.getFirst();
         try {
             return switch (nodes.at(newest.node()).replicas().restore(user)) {

@@ -143,7 +143,7 @@ public final class HomeCaretaker implements Troubles, AutoCloseable {
                 "set aside a user's files user={} copy={} because=\"{}\"",
                 copy.user(),
                 copy.kind(),
-                isAccountGone ? "the account no longer has this name" : "the home directory is on another node");
+                isAccountGone ? "the account was renamed or removed" : "the home directory is on another node");
         return true;
     }
 

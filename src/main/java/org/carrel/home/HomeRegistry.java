@@ -68,7 +68,10 @@ public final class HomeRegistry {
                         _ -> HomeRecord.of(new Entry(me, before.version() + 1, before.account())));
         }
         if (!formerNames.isEmpty())
-            log.info("home directories are now listed under this node's name from={} to={}", formerNames, me);
+            log.info(
+                    "updated the recorded location of home directories to this node's new name from={} to={}",
+                    formerNames,
+                    me);
         if (!lastName.equals(Set.of(me)))
             AtomicFile.replace(directory.resolve(NAME_FILE), (me + "\n").getBytes(StandardCharsets.UTF_8));
         Files.deleteIfExists(directory.resolve(TAKEN_OVER_FILE));

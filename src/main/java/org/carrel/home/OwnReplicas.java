@@ -145,8 +145,8 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
         Owner user = offer.user();
         Optional<NodeName> sender = name(from);
         if (sender.isEmpty() || !maySend(sender.get(), offer))
-            return new Answer.Refused<>("according to the receiving node's records, the home directory of " + user
-                    + " is on another node or belongs to another account");
+            return new Answer.Refused<>("the receiving node refused the home directory of " + user
+                    + ", because its records show a different location or owner");
         if (transfers.size() >= MAX_TRANSFERS)
             return new Answer.Refused<>("too many home directories are already being copied to the node");
         if (restoring.contains(user) || !stored.tryLock(user))
@@ -244,7 +244,7 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
                 files.receiveBeside(user, folderName(origin, time.instant()), bytesPerSecond, in, out);
         list.hasGiven(user, sender, folder.map(name -> new Returned(user, origin, time.instant(), name)));
         log.info(
-                "received the files of a user's former home user={} from={} files_differ={}",
+                "received the files from a user's previous home directory user={} from={} files_differ={}",
                 user,
                 sender,
                 folder.isPresent());
@@ -291,7 +291,7 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
                 .filter(other -> other.state() != OtherNode.State.UNREACHABLE)
                 .isPresent())
             return new Answer.Refused<>("the home directory of " + user + " is on " + home.orElseThrow()
-                    + ", which is reachable; to move the home, use carrel home move");
+                    + ", which is reachable; to move the home directory, use `carrel home move`");
         return promote(user);
     }
 

@@ -107,7 +107,8 @@ final class StoredReplicas {
         StoredCopy replica = refresh(user);
         Ownership ownership = registry.owners().of(user, replica.label().account());
         if (ownership == Ownership.UNKNOWN)
-            return Optional.of("the node has a replica of another account with the name " + user);
+            return Optional.of(
+                    "the node already has a replica that belongs to a different account with the same name, " + user);
         if (ownership == Ownership.GONE) return hold(replica, true);
         if (!replica.exists()) return Optional.empty();
         if (replica.label().isNewerThan(offered))
@@ -153,7 +154,7 @@ final class StoredReplicas {
     private void retire(Owner user) throws IOException, InterruptedException {
         files.prune(user, true, time.instant());
         refresh(user);
-        log.info("retired the replica of a home directory user={}", user);
+        log.info("converted the replica of a home directory to a snapshot user={}", user);
     }
 
     /// Deletes expired snapshots and the remains of interrupted transfers.

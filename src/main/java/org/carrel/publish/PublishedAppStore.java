@@ -195,12 +195,12 @@ public final class PublishedAppStore implements Troubles {
     private Optional<Trouble> addressConflict(AppRecord app) {
         AppAddress address = app.labels().address().value();
         return address.movedFrom()
-                .map(
-                        lost -> new Trouble(
-                                "published",
-                                "two apps were published as " + lost
-                                        + " while the nodes could not reach each other; the app that "
-                                        + app.view(names).publisher() + " published has moved to /app/" + address.id(),
-                                "tell the app's owners about the new address; this message disappears when they publish the app again or delete it"));
+                .map(lost -> new Trouble(
+                        "published",
+                        "two apps were published under the same name, " + lost
+                                + ", while the nodes could not reach each other. The app that "
+                                + app.view(names).publisher() + " published has moved to /app/" + address.id(),
+                        "tell the app's owners about the new address. This message"
+                                + " disappears when the app is published again or deleted"));
     }
 }

@@ -12,9 +12,10 @@ record AbsentNodeTroubles(Views views) implements Troubles {
                 .limit(MOST)
                 .map(name -> new Trouble(
                         "cluster",
-                        "node " + name + " has not been seen since this node started, so lists, reports and backups"
-                                + " do not include it",
-                        "after a restart, wait a minute. Otherwise, check that the node is running. If it is gone"
+                        "node " + name + " has not been seen since this node started, so it"
+                                + " is missing from lists, reports and backups",
+                        "if this node was just restarted, wait a minute. Otherwise, check"
+                                + " that the missing node is running. If the missing node is gone"
                                 + " permanently, run this command on this node: carrel forget " + name))
                 .toList();
     }

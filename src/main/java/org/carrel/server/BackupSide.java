@@ -112,7 +112,7 @@ final class BackupSide implements NodeBackup.Source, AutoCloseable {
         HomeFiles files = homes.get();
         Owner owner = PartNames.ownerOf(name).orElseThrow();
         return to -> files.packInUse(owner, to).stream()
-                .map(message -> "could not read in the home directory of " + owner + ": " + message)
+                .map(message -> "could not read a file in the home directory of " + owner + ": " + message)
                 .toList();
     }
 

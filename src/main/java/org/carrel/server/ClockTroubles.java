@@ -37,9 +37,10 @@ record ClockTroubles(Views views, Nodes nodes, Supplier<ClockReading> own) imple
         return skew.onlyInternal()
                 ? new Trouble(
                         "clock",
-                        "Carrel's clock on " + node + " is " + difference + ", although the system clocks agree",
-                        "Carrel reads the system clock when it starts. On the node whose clock was"
-                                + " corrected, run: systemctl reload carrel")
+                        "the time that Carrel uses on " + node + " is " + difference
+                                + ", although the system clocks agree",
+                        "Carrel reads the system clock only at startup. If you corrected the clock"
+                                + " of a node, run this command on that node: systemctl reload carrel")
                 : new Trouble(
                         "clock",
                         "the clock of " + node + " is " + difference,

@@ -371,13 +371,14 @@ final class ClusterSide implements AutoCloseable {
         for (DoorCounts.Turned why : DoorCounts.Turned.values())
             metrics.counter(
                     "carrel_door_turned_away",
-                    "Connections from other nodes that this node rejected, including connections to sessions",
+                    "Number of connections from other nodes that this node"
+                            + " rejected, including connections to sessions",
                     Map.of("why", why.word()),
                     () -> counts.turned(why));
         for (PeerRefusals.Cause cause : PeerRefusals.Cause.values())
             metrics.counter(
                     "carrel_peers_refused",
-                    "Peer certificates that were rejected",
+                    "Number of peer certificates that were rejected",
                     Map.of("cause", cause.word()),
                     () -> trust.refusals().count(cause));
         metrics.gauge(
@@ -387,9 +388,16 @@ final class ClusterSide implements AutoCloseable {
                 () -> trust.shutOut().words().stream()
                         .filter(ShutOutList.Word::out)
                         .count());
-        metrics.gauge("carrel_door_connections", "Open connections from other nodes", Map.of(), counts::connections);
         metrics.gauge(
-                "carrel_door_streams", "Open connections to sessions through the peer port", Map.of(), counts::streams);
+                "carrel_door_connections",
+                "Number of open connections from other nodes",
+                Map.of(),
+                counts::connections);
+        metrics.gauge(
+                "carrel_door_streams",
+                "Number of open connections to sessions through the peer port",
+                Map.of(),
+                counts::streams);
         metrics.counter(
                 "carrel_door_opened",
                 "Total connections to sessions that were opened through the peer port",

@@ -27,7 +27,7 @@ final class FrontGauges {
 
     static void bind(Metrics metrics, ChildKeeper children) {
         String name = "carrel_front_computations_ended";
-        String help = "R processes that this node terminated while they were serving a client connection";
+        String help = "Number of R processes that this node terminated while they were serving a client";
         metrics.counter(name, help, Map.of("reason", "client-gone"), children::ended);
         metrics.counter(name, help, Map.of("reason", "by-hand"), children::endedByHand);
     }
@@ -36,13 +36,13 @@ final class FrontGauges {
         Map<String, String> of = Map.of("app", app.value());
         metrics.gauge(
                 "carrel_front_connections",
-                "Client connections currently assigned to a service replica",
+                "Number of client connections that are currently assigned to a service replica",
                 of,
                 counts::open);
-        metrics.gauge("carrel_front_waiting", "Clients waiting for a service replica", of, counts::waiting);
+        metrics.gauge("carrel_front_waiting", "Number of clients waiting for a service replica", of, counts::waiting);
         metrics.counter(
                 "carrel_front_served",
-                "Client connections that were assigned to a service replica",
+                "Number of client connections that were assigned to a service replica",
                 of,
                 counts::served);
         metrics.counter(
@@ -51,13 +51,16 @@ final class FrontGauges {
                 of,
                 counts::elsewhere);
         metrics.counter(
-                "carrel_front_refused_commands", "Client commands that were blocked", of, counts::refusedCommands);
+                "carrel_front_refused_commands",
+                "Number of client commands that were blocked",
+                of,
+                counts::refusedCommands);
         metrics.counter("carrel_front_bytes_from_clients", "Bytes received", of, counts::fromClients);
         metrics.counter("carrel_front_bytes_to_clients", "Bytes sent", of, counts::toClients);
         counts.timedBy(
                 metrics.times(
                         "carrel_front_wait",
-                        "Time that a client waits after connecting until it is assigned to a service replica",
+                        "Time that a client connection waits to be assigned to a service replica",
                         of,
                         TIMES),
                 metrics.times(
@@ -65,7 +68,7 @@ final class FrontGauges {
         for (Ended why : Ended.values())
             metrics.counter(
                     "carrel_front_ended",
-                    "Connections that ended or were rejected, by reason",
+                    "Number of connections that ended or were rejected, by reason",
                     Map.of("app", app.value(), "reason", why.name().toLowerCase(Locale.ROOT)),
                     () -> counts.of(why));
     }

@@ -82,7 +82,7 @@ final class InCluster implements Members, AutoCloseable {
                 () -> membership.isMember() ? 1 : 0);
         metrics.counter(
                 "carrel_cluster_candidates_passed_over",
-                "Discovered nodes that were ignored because too many nodes had already been discovered",
+                "Number of discovered nodes that were ignored because the discovery limit was reached",
                 Map.of(),
                 membership::passedOver);
     }

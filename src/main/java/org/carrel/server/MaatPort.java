@@ -95,22 +95,22 @@ final class MaatPort implements AutoCloseable {
         face.asked()
                 .forEach((word, count) -> metrics.counter(
                         "carrel.maat.requests",
-                        "Requests in which a load balancer asked this node to accept a user, grouped by response",
+                        "Number of requests from a load balancer to accept a user on this node, by response",
                         Map.of("answer", word),
                         count::sum));
         metrics.counter(
                 "carrel.maat.refused",
-                "Load balancer requests that were rejected",
+                "Number of load balancer requests that were rejected",
                 Map.of("reason", "address"),
                 face::strangers);
         metrics.counter(
                 "carrel.maat.refused",
-                "Load balancer requests that were rejected",
+                "Number of load balancer requests that were rejected",
                 Map.of("reason", "rate"),
                 face::hasty);
         metrics.gauge(
                 "carrel.maat.waiting",
-                "Users whom a load balancer sent to this node and whose process has not started yet",
+                "Number of users sent by a load balancer who are waiting for their process to start",
                 Map.of(),
                 face::waiting);
     }

@@ -308,11 +308,12 @@ public final class Server implements AutoCloseable {
             open(new SessionEntries(agent, audit, time));
             EndedLogs endedLogs = open(new EndedLogs(agent, agent::log, settingsMapping.endedLogs(), time));
             SessionHistory history = open(new SessionHistory(agent, Launchers.historyFile(settings), statuses, time));
-            metrics.counter("carrel.audit.entries", "Entries written to the audit log", Map.of(), audit::written);
+            metrics.counter(
+                    "carrel.audit.entries", "Number of entries written to the audit log", Map.of(), audit::written);
             metrics.counter(
                     "carrel.audit.lost",
-                    "Audit entries that were written to Carrel's main log"
-                            + " because the audit log could not be written",
+                    "Number of audit entries that went to Carrel's main"
+                            + " log because the audit log could not be written",
                     Map.of(),
                     audit::lost);
 
@@ -457,7 +458,7 @@ public final class Server implements AutoCloseable {
                 time));
         metrics.gauge(
                 "carrel.placements",
-                "Number of requests to start a session that are in progress or waiting",
+                "Number of session start requests that are in progress or waiting",
                 Map.of(),
                 placements::size);
         agent.keepWarm(placements::warm);

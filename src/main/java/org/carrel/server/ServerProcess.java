@@ -212,10 +212,9 @@ public final class ServerProcess {
 
     private static Optional<HotRestart> begin(Server server, Successor successor) throws InterruptedException {
         if (LegacyBridge.predatesStore(successor.version())) {
-            successor.refuse(
-                    "version " + successor.version() + " cannot read the users, tokens and apps that version "
-                            + ProgramVersion.current().number()
-                            + " has stored. Nothing was changed. To go back, restore a backup that was made before the upgrade");
+            successor.refuse("version " + successor.version() + " cannot read the users, tokens and apps that version "
+                    + ProgramVersion.current().number() + " has stored. Nothing was changed. To downgrade,"
+                    + " restore a backup that was made before the upgrade");
             return Optional.empty();
         }
         try {
@@ -250,7 +249,8 @@ public final class ServerProcess {
             } catch (IOException failed) {
                 if (tries == BACK_TRIES) throw failed;
                 log.error(
-                        "could not resume serving after a failed hot restart, will retry attempts={} cause=\"{}\"",
+                        "could not resume serving requests after a failed hot"
+                                + " restart; Carrel will retry attempts={} cause=\"{}\"",
                         tries,
                         failed.getMessage());
                 TimeUnit.SECONDS.sleep(1);

@@ -15,19 +15,23 @@ final class TrafficGauges {
             int of = hundreds;
             metrics.counter(
                     "carrel_http_answers",
-                    "HTTP responses by status class",
+                    "Number of HTTP responses, by status class",
                     Map.of("class", of + "xx"),
                     () -> traffic.answers(of));
         }
         metrics.counter("carrel_bytes_from_clients", "Bytes received", Map.of(), traffic::bytesFromClients);
         metrics.counter("carrel_bytes_to_clients", "Bytes sent", Map.of(), traffic::bytesToClients);
-        metrics.gauge("carrel_connections", "Open client connections", Map.of(), traffic::openConnections);
-        metrics.gauge("carrel_websockets", "Open WebSockets", Map.of(), traffic::openWebSockets);
-        metrics.counter("carrel_upstream_retries", "Requests retried on a new connection", Map.of(), traffic::retries);
+        metrics.gauge("carrel_connections", "Number of open client connections", Map.of(), traffic::openConnections);
+        metrics.gauge("carrel_websockets", "Number of open WebSocket connections", Map.of(), traffic::openWebSockets);
+        metrics.counter(
+                "carrel_upstream_retries",
+                "Number of requests that were retried on a new connection",
+                Map.of(),
+                traffic::retries);
         for (Refusal reason : Refusal.values())
             metrics.counter(
                     "carrel_refusals",
-                    "Requests that were rejected",
+                    "Number of requests that were rejected",
                     Map.of("reason", reason.name().toLowerCase(Locale.ROOT)),
                     () -> traffic.refusals(reason));
     }

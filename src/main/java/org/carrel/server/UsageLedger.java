@@ -65,10 +65,11 @@ final class UsageLedger implements AutoCloseable {
                 new SessionPeriods(wanted.prices(), userDirectory::groupsOf),
                 began,
                 time);
-        metrics.gauge("carrel.ledger.waiting", "Usage ledger rows waiting to be written", Map.of(), this::waiting);
+        metrics.gauge(
+                "carrel.ledger.waiting", "Number of usage ledger rows waiting to be written", Map.of(), this::waiting);
         metrics.counter(
                 "carrel.ledger.lost",
-                "Usage ledger rows dropped because the memory buffer was full",
+                "Number of usage ledger rows that were dropped because the memory buffer was full",
                 Map.of(),
                 books::lost);
         metrics.gauge(

@@ -75,7 +75,8 @@ final class RecordFile<V> {
         List<String> text = linesOf(all);
         disk.replace(type.name(), text);
         lines = text.size();
-        if (unsaved.isPresent()) log.info("saved the records that were only in memory file={}", location());
+        if (unsaved.isPresent())
+            log.info("saved the records that could not be written to disk earlier file={}", location());
         unsaved = Optional.empty();
     }
 
@@ -90,8 +91,8 @@ final class RecordFile<V> {
     void markUnsaved(IOException cause) {
         if (unsaved.isEmpty())
             log.error(
-                    "could not save records; they stay in effect until Carrel restarts file={} because=\"{}\""
-                            + " next=\"free up disk space\"",
+                    "could not save records to disk; the unsaved changes will be lost if"
+                            + " Carrel restarts file={} because=\"{}\" next=\"free up disk space\"",
                     location(),
                     WriteFault.reason(cause));
         unsaved = Optional.of(WriteFault.reason(cause));
@@ -107,12 +108,12 @@ final class RecordFile<V> {
             problems.add(new Trouble(
                     type.name(),
                     location() + ":" + line + " is damaged and was ignored",
-                    "in a cluster, the record is restored automatically from other nodes. On a single node,"
-                            + " one change may be lost; if you find that a change is missing, make it again"));
+                    "in a cluster, the record is restored automatically from other nodes. On a single"
+                            + " node, one change may have been lost; repeat any change that is missing"));
         unsaved.ifPresent(reason -> problems.add(new Trouble(
                 "disk",
                 "could not save " + location() + " (" + reason
-                        + "); recent changes are in effect, but this node would lose them in a restart",
+                        + "); recent changes are in effect, but this node will lose them if it restarts",
                 "free up disk space; Carrel then saves the changes automatically")));
         return problems;
     }

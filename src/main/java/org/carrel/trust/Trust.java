@@ -40,7 +40,8 @@ public final class Trust implements AutoCloseable {
     private volatile Credentials credentials;
     private final Optional<Issuer> issuer;
     private volatile Renewal renewal = (_, _) -> {
-        throw new IOException("no node that can renew this node's certificate is available yet");
+        throw new IOException("this node's certificate cannot be renewed yet, because"
+                + " no node that can issue certificates is available");
     };
     private boolean renewalFails;
 

@@ -43,8 +43,8 @@ class LostNodeTest {
             assertThat(backup.status()).as(backup.said()).isEqualTo(5);
             assertThat(backup.said().lines().filter(line -> line.startsWith("missing: ")))
                     .containsExactly(
-                            "missing: n1: could not read in the home directory of ada: locked: Cannot open: Permission denied",
-                            "missing: n2: could not read in the home directory of ben: locked: Cannot open: Permission denied");
+                            "missing: n1: could not read a file in the home directory of ada: locked: Cannot open: Permission denied",
+                            "missing: n2: could not read a file in the home directory of ben: locked: Cannot open: Permission denied");
 
             RunningCarrel.await(
                     "n1 has stored its members",

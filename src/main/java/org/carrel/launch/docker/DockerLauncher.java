@@ -452,7 +452,7 @@ public final class DockerLauncher implements Launcher {
     public void clean(SessionId id, Handle handle) throws IOException {
         if (!id(handle).equals(id))
             throw new IOException(
-                    "Carrel's record of the container belongs to session " + id(handle) + ", not to session " + id);
+                    "the stored container reference belongs to session " + id(handle) + ", not to session " + id);
         log(id);
         remove(id);
         boxes.empty(id);

@@ -172,7 +172,7 @@ final class Cgroups {
             if (left.isEmpty()) return mount;
             Files.writeString(rest, left.getFirst());
         }
-        throw new IOException("could not move all processes out of the cgroup " + mount);
+        throw new IOException("could not move some of the processes out of the cgroup " + mount);
     }
 
     /// This group and all above it, the nearest first.

@@ -77,6 +77,7 @@ public final class HomeHandover {
                 .start()
                 .waitFor();
         if (status != 0)
-            throw new IOException("could not change the owner of all files in " + files + " to uid " + to.uid());
+            throw new IOException(
+                    "could not change the owner of some of the files in " + files + " to uid " + to.uid());
     }
 }

@@ -60,7 +60,10 @@ final class HomeLabels {
         } catch (NoSuchFileException unlabeled) {
             return HomeLabel.NONE;
         } catch (IllegalArgumentException damaged) {
-            log.error("ignored a damaged label file={} cause={}", labels.resolve(name), damaged.getMessage());
+            log.error(
+                    "ignored the damaged label file of a home directory file={} cause={}",
+                    labels.resolve(name),
+                    damaged.getMessage());
             return HomeLabel.NONE;
         }
     }

@@ -41,7 +41,8 @@ final class LabelHeader {
         }
         try {
             int size = Integer.parseUnsignedInt(text, SIZE_OFFSET, SIZE_OFFSET + 11, 8);
-            if (size < 0 || size > HomeLabel.MAX_CHARACTERS) throw new IllegalArgumentException("it is too long");
+            if (size < 0 || size > HomeLabel.MAX_CHARACTERS)
+                throw new IllegalArgumentException("the label is too long");
             String record = new String(from.readNBytes(padded(size)), 0, size, StandardCharsets.UTF_8);
             return HomeLabel.parse(record.substring(record.indexOf(KEY) + KEY.length()));
         } catch (IllegalArgumentException | IndexOutOfBoundsException damaged) {

@@ -307,7 +307,7 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
         Identity identity = Identity.of(handle);
         if (!identity.id().equals(id))
             throw new IOException(
-                    "Carrel's record of the process belongs to session " + identity.id() + ", not to session " + id);
+                    "the stored process reference belongs to session " + identity.id() + ", not to session " + id);
         processControl.clean(identity);
     }
 

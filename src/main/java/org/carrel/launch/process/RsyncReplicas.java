@@ -176,7 +176,8 @@ final class RsyncReplicas implements ReplicaFiles {
             // The sender keeps its copy, so an administrator can still find these files.
             if (!missing.isEmpty())
                 log.warn(
-                        "could not recover all files from the user's previous home directory user={} missing=\"{}\"",
+                        "could not recover some of the files from the user's"
+                                + " previous home directory user={} missing=\"{}\"",
                         user,
                         missing);
             replica.run("exec find \"$1\" -mindepth 1 -type d -empty -delete", returned);

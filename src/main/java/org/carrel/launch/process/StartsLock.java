@@ -70,8 +70,8 @@ final class StartsLock implements AutoCloseable {
         try (FileLock lock = all()) {
             if (lock == null)
                 log.warn(
-                        "another privileged starter has not finished starting its"
-                                + " sessions within {}; scanning for running sessions anyway",
+                        "timed out after {} while waiting for another privileged starter to"
+                                + " finish starting sessions; scanning for running sessions anyway",
                         PATIENCE);
             return look.run();
         } finally {
@@ -96,7 +96,10 @@ final class StartsLock implements AutoCloseable {
         boolean alone = false;
         try {
             alone = here.writeLock().tryLock(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-            if (!alone) log.warn("some sessions have not finished starting within {}; shutting down anyway", PATIENCE);
+            if (!alone)
+                log.warn(
+                        "timed out after {} while waiting for sessions to finish starting; shutting down anyway",
+                        PATIENCE);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

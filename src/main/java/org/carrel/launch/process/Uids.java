@@ -71,8 +71,8 @@ final class Uids {
             uids = read(copy.get());
         } catch (IOException | IllegalArgumentException damaged) {
             log.warn(
-                    "could not read this node's copy of the file that maps users to uids; the"
-                            + " uids are unknown until the file can be read file={} because={}",
+                    "could not read this node's copy of the uid mapping file, so"
+                            + " the users' uids are not known yet file={} because={}",
                     file,
                     damaged.toString());
         }
@@ -88,8 +88,7 @@ final class Uids {
             if (Files.notExists(copy.get()) || !Arrays.equals(Files.readAllBytes(copy.get()), text))
                 AtomicFile.replace(copy.get(), text, "rw-r--r--");
         } catch (IOException full) {
-            log.warn(
-                    "could not write this node's copy of the file that maps users to uids because={}", full.toString());
+            log.warn("could not write this node's copy of the uid mapping file because={}", full.toString());
         }
     }
 

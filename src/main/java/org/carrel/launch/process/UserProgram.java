@@ -117,7 +117,7 @@ final class UserProgram implements AutoCloseable {
         try {
             said.get(END_PATIENCE.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException unread) {
-            throw new IOException("could not read the messages of " + name, unread);
+            throw new IOException("could not read the error output of " + name, unread);
         }
     }
 

@@ -108,9 +108,9 @@ final class Diagnosis {
     }
 
     private static String noDistribution(String requirement) {
-        return "no release of " + shown(requirement)
-                + " for the server's Python version was found in the package indexes that the"
-                + " server can reach; specify a different version in the requirements file";
+        return "could not find a release of " + shown(requirement)
+                + " for the server's Python version in any reachable package"
+                + " index; specify a different version in the requirements file";
     }
 
     /// Configure scripts look for much that they can do without: the last one counts, and a program only if it is

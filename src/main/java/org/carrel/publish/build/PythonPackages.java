@@ -71,7 +71,7 @@ record PythonPackages(PythonLibrary library, Workshop workshop, String builtFor,
             if (!names.stream().allMatch(library::has)) throw failed.refusal();
             workshop.log()
                     .say(failed.refusal().sentence() + ".\nAll required packages are already installed on the"
-                            + " server. Using the installed versions instead.");
+                            + " server, so the installed versions are used instead.");
             return names.stream().map(name -> ofMachine(name, "")).toList();
         }
     }
