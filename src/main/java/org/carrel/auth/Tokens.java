@@ -21,6 +21,7 @@ import org.carrel.domain.user.ClientKey;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.port.Accounts;
+import org.carrel.store.NodeGroup;
 import org.carrel.store.RecordType;
 import org.carrel.store.ReplicatedMap;
 import org.carrel.store.ReplicatedStore;
@@ -39,9 +40,11 @@ public final class Tokens {
     private static final int MAX_RECORDS = 200_000;
     private static final int LENGTH = PREFIX.length() + 43;
     private static final int ID_LENGTH = 12;
+    /// A token that is created on an agent is valid only there, for example to read that node's metrics.
     /// A revoked token is kept a day longer, because another node's clock may be behind.
     private static final RecordType<TokenRecord> TYPE = RecordType.of(
                     "tokens", TokenRecord.class, TokenRecord::merged, MAX_RECORDS)
+            .writtenBy(NodeGroup.GATEWAYS_AND_LOCAL)
             .keptUntil(token -> token.revoked() ? token.expires().plus(Duration.ofDays(1)) : token.expires())
             .validIf((digest, _) -> Secrets.isWellFormed(digest))
             .failingOnDamage();

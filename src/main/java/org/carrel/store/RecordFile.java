@@ -106,7 +106,7 @@ final class RecordFile<V> {
         List<Trouble> problems = new ArrayList<>();
         for (int line : damagedLines)
             problems.add(new Trouble(
-                    type.name(),
+                    "store",
                     location() + ":" + line + " is damaged and was ignored",
                     "in a cluster, the record is restored automatically from other nodes. On a single"
                             + " node, one change may have been lost; repeat any change that is missing"));

@@ -89,7 +89,7 @@ public final class ReplicatedMap<V> {
     }
 
     private V prepare(String key, Function<Optional<V>, V> change) throws WriteRefused {
-        if (!type.writers().includes(store.isGateway()))
+        if (!type.writers().mayWriteLocally(store.isGateway()))
             throw new WriteRefused("only a gateway can change " + type.name()
                     + ", and this node is not a gateway; repeat the request on a gateway");
         Optional<V> known = get(key);

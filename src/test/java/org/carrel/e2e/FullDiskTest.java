@@ -9,6 +9,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import org.carrel.support.AuthNode;
 import org.carrel.support.Needs;
 import org.carrel.support.SmallDisk;
 import org.junit.jupiter.api.Tag;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 @Needs({Needs.Thing.NAMESPACES, Needs.Thing.PERL})
 class FullDiskTest {
+    private static final int MAX_TOKENS_IN_A_BLOCK = 30;
     private static final String SETTINGS = """
             limits: {disk-reserve: 0}
             apps:
@@ -94,8 +96,13 @@ class FullDiskTest {
                             .toString()
                     : meanwhile.body();
             assertThat(said).containsAnyOf("the disk of", "No space left", "Read-only");
-            assertThatThrownBy(() -> carrel.tokenOf("ada", "use"))
-                    .hasMessageContaining("\"detail\":\"could not save the token");
+            Path tokens = carrel.state().resolve("n/store/tokens.jsonl");
+            if (fault == Fault.NO_INODES) assertSaved(carrel, tokens); // appending needs no inode
+            else // the first tokens may still fit into the file's last block
+            assertThatThrownBy(() -> {
+                            for (int i = 0; i < MAX_TOKENS_IN_A_BLOCK; i++) assertSaved(carrel, tokens);
+                        })
+                        .hasMessageContaining("\"detail\":\"could not save the token");
             assertThat(troubles(carrel)).contains("disk");
 
             fault.end(disk);
@@ -119,6 +126,11 @@ class FullDiskTest {
             assertThat(carrel.state().resolve("n/agent/local.sock")).exists();
             assertThat(carrel.outputText()).contains("transport=EPOLL");
         }
+    }
+
+    private static void assertSaved(RunningCarrel carrel, Path tokens) throws Exception {
+        String token = carrel.tokenOf("ada", "use");
+        assertThat(tokens).content().contains(AuthNode.digest(token));
     }
 
     private static HttpResponse<String> begin(RunningCarrel carrel, String name) {

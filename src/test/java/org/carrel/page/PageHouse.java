@@ -50,13 +50,13 @@ import org.carrel.port.Audit;
 import org.carrel.port.History;
 import org.carrel.port.Identities.Identity;
 import org.carrel.port.Machines;
+import org.carrel.store.ReplicatedStore;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FakeNode;
 import org.carrel.support.FakeNotices;
 import org.carrel.support.FakePools;
 import org.carrel.support.FakePublishing;
 import org.carrel.support.RegisteredUsers;
-import org.carrel.support.Stores;
 import org.carrel.support.TestClock;
 import org.carrel.support.TestRequest;
 
@@ -127,7 +127,7 @@ final class PageHouse implements AutoCloseable {
         put("admin", Set.of("admin"), "1");
         auth = Auth.open(
                 directory,
-                Stores.inMemory(clock),
+                ReplicatedStore.open(directory.resolve("store"), clock),
                 Accounts.BY_NAME,
                 Optional.empty(),
                 ((UserDirectory) user -> Optional.ofNullable(accounts.get(user))).or(registered.register),

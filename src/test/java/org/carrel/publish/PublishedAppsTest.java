@@ -478,7 +478,7 @@ class PublishedAppsTest {
             assertThat(at(node).find(CLEO.who(), second.guid()).app()).isEqualTo(moved);
             assertThat(lab.n(node).book.present())
                     .singleElement()
-                    .matches(it -> it.what().endsWith("the app that cleo published has moved to /app/" + moved));
+                    .matches(it -> it.what().endsWith("The app that cleo published has moved to /app/" + moved));
         }
 
         at(2).delete(BEN, "report");

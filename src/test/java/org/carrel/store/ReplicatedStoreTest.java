@@ -167,6 +167,20 @@ class ReplicatedStoreTest {
     }
 
     @Test
+    void what_an_agent_writes_for_itself_is_not_accepted_by_a_gateway() throws IOException {
+        RecordType<Room> type = ROOMS.writtenBy(NodeGroup.GATEWAYS_AND_LOCAL);
+        ReplicatedStore gateway = Stores.inMemory(clock);
+        ReplicatedStore agent = Stores.inMemory(clock);
+        agent.joinCluster(() -> false);
+        ReplicatedMap<Room> atGateway = gateway.map(type);
+        ReplicatedMap<Room> atAgent = agent.map(type);
+        admit(atAgent, "own", "eve");
+        Stores.send(agent, false, gateway, true);
+        assertThat(atAgent.all()).containsOnlyKeys("own");
+        assertThat(atGateway.all()).isEmpty();
+    }
+
+    @Test
     void an_agent_receives_no_secret_until_it_becomes_a_gateway() throws Exception {
         ReplicatedStore store = Stores.inMemory(clock);
         ReplicatedMap<Room> rooms = store.map(ROOMS.readByAgentsAs(it -> new Room(it.owner, it.guests, EMPTY.code)));
