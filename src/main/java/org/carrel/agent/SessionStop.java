@@ -134,11 +134,15 @@ final class SessionStop {
 
     private boolean isWoken(Handle handle, SessionRuntime sessionRuntime) throws InterruptedException {
         long began = System.nanoTime();
-        long closed = began;
-        while (System.nanoTime() - closed < QUIET.toNanos()) {
-            boolean open = sessionRuntime.ways() > 0;
+        // The quiet time starts when the last request is seen to have ended. It must not run out while this thread
+        // is not scheduled and a request is still open.
+        OptionalLong quietSince = OptionalLong.empty();
+        while (true) {
+            long now = System.nanoTime();
+            if (sessionRuntime.ways() > 0 && now - began < WAYS_MOST.toNanos()) quietSince = OptionalLong.empty();
+            else if (quietSince.isEmpty()) quietSince = OptionalLong.of(now);
+            else if (now - quietSince.getAsLong() >= QUIET.toNanos()) break;
             if (isAlive(handle)) return true;
-            if (open && System.nanoTime() - began < WAYS_MOST.toNanos()) closed = System.nanoTime();
             Thread.sleep(LOOK_EVERY);
         }
         return isAlive(handle);
