@@ -992,7 +992,7 @@ class PagesInBrowserTest {
         assertThat(page.locator(".attention h2")).hasText("Needs attention");
         assertThat(page.locator(".troubles li")).hasCount(2);
         assertThat(page.locator(".troubles li").first())
-                .containsText("Users file n1 /etc/carrel/users:7: the password must be hashed");
+                .containsText("Users n1 /etc/carrel/users:7: the password must be hashed");
         assertThat(page.locator(".troubles li").last().locator(".hint")).containsText("kill 4711");
         portal.samples.troubles = List.of();
         open("/admin");
