@@ -31,16 +31,16 @@ public final class AgeInput extends InputStream {
     /// @param from at its beginning; not closed
     /// @throws IOException when it is no such file
     public static Kind kind(InputStream from) throws IOException {
-        return Head.read(from).stanzas().stream()
+        return Head.read(Armor.removedFrom(from)).stanzas().stream()
                         .anyMatch(stanza -> stanza.kind().equals("scrypt"))
                 ? Kind.PASSPHRASE
                 : Kind.SECRET_KEY;
     }
 
-    /// @param from at its beginning; closed with this one
+    /// @param file at its beginning; closed with this one
     /// @throws IOException when it is no such file, or isn't for who has this secret
-    public AgeInput(InputStream from, Unlock unlock) throws IOException {
-        this.from = from;
+    public AgeInput(InputStream file, Unlock unlock) throws IOException {
+        from = Armor.removedFrom(file);
         Head head = Head.read(from);
         byte[] fileKey = head.fileKey(unlock);
         if (!MessageDigest.isEqual(Ciphers.sum(fileKey, head.signed()), head.sum())) throw broken();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Random;
@@ -40,6 +41,19 @@ class AgeTest {
         assertThat(opened(Base64.getDecoder().decode(WITH_WORDS_OF_AGE), words))
                 .asString()
                 .isEqualTo("with words\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, Chunks.PLAIN + 1})
+    void an_armored_file_is_opened_unless_it_was_cut(int length) throws IOException {
+        Unlock key = new Unlock.SecretKey(AgeKey.parse(KEY_FILE));
+        String lines = Base64.getMimeEncoder(64, new byte[] {'\r', '\n'}).encodeToString(sealed(new byte[length]));
+        byte[] file = ("-----BEGIN AGE ENCRYPTED FILE-----\n" + lines + "\n-----END AGE ENCRYPTED FILE-----\n")
+                .getBytes(StandardCharsets.US_ASCII);
+        assertThat(AgeInput.kind(new ByteArrayInputStream(file))).isEqualTo(AgeInput.Kind.SECRET_KEY);
+        assertThat(opened(file, key)).isEqualTo(new byte[length]);
+        assertThatThrownBy(() -> opened(Arrays.copyOf(file, file.length - 45), key))
+                .isInstanceOf(IOException.class);
     }
 
     @Test
