@@ -24,6 +24,7 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.Metadata;
 import org.carrel.domain.node.NodeAnswer;
 import org.carrel.domain.node.NodeEvent;
+import org.carrel.domain.node.NodeRules;
 import org.carrel.domain.node.NodeState;
 import org.carrel.domain.placement.PlacementCall;
 import org.carrel.domain.session.End;
@@ -172,12 +173,14 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         Instant now = time.instant();
         this.epoch = agentParts.journal().raiseEpoch(agentParts.disk()::failed);
         Adoption adoption = new Adoption(agentParts);
+        NodeRules rules = settings.rules();
         NodeState.Step start =
-                NodeDrain.asBefore(agentParts, NodeState.adopting(settings.rules(), epoch, adoption.adopt(), now), now);
+                NodeDrain.asBefore(agentParts, NodeState.adopting(rules, epoch, adoption.adopt(), now), now);
         this.orphans = new OrphanWorkloads(agentParts, adoption.orphans());
         this.parentKeeper = new ParentKeeper(agentParts, board, appCatalog);
         this.warm = new WarmKeeper(agentParts, board, appCatalog, parentKeeper);
-        this.effectRunner = new EffectRunner(agentParts, board, appCatalog, usual, parentKeeper);
+        this.effectRunner =
+                new EffectRunner(agentParts, board, appCatalog, usual, parentKeeper, new GpuVariables(rules.gpus()));
         this.authority = new Authority(start.next(), time, board, effectRunner::carryOut, state -> facts(state, now));
         this.guests = new GuestMonitor(agentParts);
         this.sessionSharing = new SessionSharing(agentParts, board, appCatalog, authority);

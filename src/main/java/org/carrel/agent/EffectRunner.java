@@ -34,10 +34,15 @@ final class EffectRunner implements AutoCloseable {
     private volatile boolean closed;
 
     EffectRunner(
-            AgentParts agentParts, Views views, AppCatalog appCatalog, StartTimes usual, ParentKeeper parentKeeper) {
+            AgentParts agentParts,
+            Views views,
+            AppCatalog appCatalog,
+            StartTimes usual,
+            ParentKeeper parentKeeper,
+            GpuVariables gpus) {
         this.agentParts = agentParts;
         this.usual = usual;
-        this.start = new SessionStart(agentParts, views, appCatalog, patient, parentKeeper);
+        this.start = new SessionStart(agentParts, views, appCatalog, patient, parentKeeper, gpus);
         this.stop = new SessionStop(agentParts);
     }
 

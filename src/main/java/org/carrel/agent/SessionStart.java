@@ -90,13 +90,16 @@ final class SessionStart {
     private final ExecutorService threads;
     private final ParentKeeper parentKeeper;
     private final FileWait files;
+    private final GpuVariables gpus;
 
     SessionStart(
             AgentParts agentParts,
             Views views,
             AppCatalog appCatalog,
             ExecutorService threads,
-            ParentKeeper parentKeeper) {
+            ParentKeeper parentKeeper,
+            GpuVariables gpus) {
+        this.gpus = gpus;
         this.agentParts = agentParts;
         this.views = views;
         this.appCatalog = appCatalog;
@@ -185,18 +188,8 @@ final class SessionStart {
             all.put(
                     ACCESS_TOKEN_VARIABLE,
                     launcher.directory(session.id()).resolve(ACCESS_TOKEN).toString());
-        if (!session.gpus().isEmpty()) all.putAll(gpus(String.join(",", session.gpus()), app.isContained()));
+        gpus.addTo(all, session.gpus(), app.isContained());
         return new Pieces(all, given.labels(), accessToken);
-    }
-
-    /// By which CUDA and NVIDIA's container runtime learn which GPUs are a program's. A container sees its own
-    /// alone, and CUDA numbers them anew there. Sources: CUDA C Programming Guide, "CUDA Environment Variables";
-    /// NVIDIA Container Toolkit, "Specialized Configurations with Docker".
-    private static Map<String, String> gpus(String names, boolean isContained) {
-        return isContained
-                ? Map.of("NVIDIA_VISIBLE_DEVICES", names)
-                // else numbers would go by speed
-                : Map.of("CUDA_VISIBLE_DEVICES", names, "CUDA_DEVICE_ORDER", "PCI_BUS_ID");
     }
 
     /// Whether its processes are its user's alone: those of warm, shared, forked and published ones have accounts of
