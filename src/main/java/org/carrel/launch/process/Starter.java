@@ -307,7 +307,8 @@ final class Starter implements AutoCloseable {
             Require.require(
                     owner == 0 && ((mode & 022) == 0 || sticky),
                     path + " must be owned by root and writable only by root, because"
-                            + " the privileged starter keeps files in this directory");
+                            + " the privileged starter keeps files in this directory; run `"
+                            + (owner == 0 ? "chmod 755 " : "chown root ") + path + "`, or use another directory");
             path = path.getParent();
         }
     }

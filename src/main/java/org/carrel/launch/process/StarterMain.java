@@ -17,7 +17,22 @@ import org.carrel.launch.process.StarterWords.Setting;
 public final class StarterMain {
     private StarterMain() {}
 
-    static void main() throws IOException {
+    static void main() {
+        try {
+            serve();
+        } catch (IllegalArgumentException refused) {
+            fail(String.valueOf(refused.getMessage()));
+        } catch (IOException failed) {
+            fail(failed.toString());
+        }
+    }
+
+    private static void fail(String why) {
+        System.out.println(StarterProcess.FAILED + why);
+        System.exit(1);
+    }
+
+    private static void serve() throws IOException {
         Optional<Setting> said = KeptSetting.read(System.getenv(), System.in);
         if (said.isEmpty()) return; // it was not needed
         Setting setting = said.get();

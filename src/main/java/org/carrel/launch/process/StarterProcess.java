@@ -22,6 +22,8 @@ import org.slf4j.LoggerFactory;
 public final class StarterProcess implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StarterProcess.class);
     static final String LISTENING = "carrel-starter-listening";
+    /// Starts the line in which the starter reports why it exits.
+    static final String FAILED = "the privileged starter failed: ";
 
     /// the property that names its cache
     private static final String CACHE = "carrel.starter.aot";
@@ -145,7 +147,8 @@ public final class StarterProcess implements AutoCloseable {
                 && ProcessHandle.of(Long.parseLong(pid)).isPresent();
     }
 
-    private boolean awaitListening() throws IOException {
+    private void awaitListening() throws IOException {
+        long started = System.nanoTime();
         Thread deadline = Thread.ofVirtual().start(() -> {
             try {
                 if (!process.waitFor(PATIENCE)) process.destroyForcibly();
@@ -156,14 +159,20 @@ public final class StarterProcess implements AutoCloseable {
         BufferedReader output =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
         Optional<String> line = next(output);
-        while (line.isPresent() && !line.get().equals(LISTENING)) {
+        while (line.isPresent() && !line.get().equals(LISTENING) && !line.get().startsWith(FAILED)) {
             System.err.println(line.get());
             line = next(output);
         }
         deadline.interrupt();
-        if (line.isEmpty()) return false;
+        if (line.isEmpty()) {
+            boolean isLate = System.nanoTime() - started >= PATIENCE.toNanos();
+            throw new IOException("the privileged starter "
+                    + (isLate ? "did not start within " + PATIENCE.toSeconds() + " s" : "exited while starting")
+                    + "; see its output earlier in the log");
+        }
+        if (line.get().startsWith(FAILED)) throw new IOException(line.get());
         Thread.ofVirtual().name("starter-output").start(() -> output.lines().forEach(StarterProcess::hear));
-        return true;
+        listening = true;
     }
 
     private static void hear(String line) {
@@ -185,10 +194,7 @@ public final class StarterProcess implements AutoCloseable {
     public synchronized ProcessLauncher launcher(Directories directories) throws IOException {
         Path own = socket.orElseThrow(
                 () -> new IllegalStateException("the privileged starter has not received its settings yet"));
-        listening = listening || awaitListening();
-        if (!listening)
-            throw new IOException("the privileged starter did not start within " + PATIENCE.toSeconds()
-                    + " s; see its output earlier in the log");
+        if (!listening) awaitListening();
         return ProcessLauncher.of(directories, new StarterClient(own));
     }
 

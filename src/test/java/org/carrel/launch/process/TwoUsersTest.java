@@ -1,6 +1,7 @@
 package org.carrel.launch.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -190,6 +191,16 @@ class TwoUsersTest {
             starter.close();
             assertThat(remote.look(ada)).isEqualTo(new Life.Alive());
         }
+    }
+
+    @Test
+    void a_starter_that_refuses_a_directory_reports_the_reason_and_the_remedy() throws Exception {
+        Path open = Files.createDirectory(temporary.resolve("open"));
+        SessionDirectory.mode(open, 0777);
+        Directories below = Directories.below(open.resolve("state"), temporary.resolve("run"));
+        starter = StarterProcess.begin();
+        starter.tell(below, open.resolve("state/uids"), 0, 0);
+        assertThatThrownBy(() -> starter.launcher(below)).hasMessageContaining("chmod 755 " + open);
     }
 
     @Test
