@@ -97,6 +97,9 @@ record SessionAccounts(AccountRule rule, Uids uids, Path homes) {
         Optional<String> name = user instanceof UserId ? rule.accountOf(user) : Optional.empty();
         if (name.isEmpty()) return Optional.empty();
         Optional<Account> account = SystemAccounts.find(name.get());
+        // Carrel puts `_` before a name that starts with a digit, such as a student number.
+        if (account.isEmpty() && user instanceof UserId person && name.get().equals("_" + person.forClients()))
+            account = SystemAccounts.find(person.forClients());
         if (account.isEmpty() && rule.names(user))
             throw new IOException("sessions.accounts assigns the system account " + name.get() + " to " + user
                     + ", but that account does not exist on this node; create the account, or change the setting");

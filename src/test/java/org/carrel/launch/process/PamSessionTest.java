@@ -198,4 +198,14 @@ class PamSessionTest {
         assertThatThrownBy(() -> run(LauncherContract.newId(), "sleep 60"))
                 .hasMessageContaining(SERVICE + ", which does not exist");
     }
+
+    @Test
+    void a_user_whose_name_starts_with_a_digit_gets_the_account_of_that_name() throws Exception {
+        try (MachineAccount _ = MachineAccount.open("2023-carrel-t", "a password", temporary.resolve("homes"))) {
+            Directories byName =
+                    directories.withAccounts(new AccountRule(Map.of("*", "*"))).withPamService(Optional.empty());
+            assertThat(SessionAccounts.told(byName, new UserId("_2023-carrel-t")))
+                    .startsWith("2023-carrel-t (uid");
+        }
+    }
 }
