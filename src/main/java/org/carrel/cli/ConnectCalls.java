@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.carrel.api.ApiClient;
 import org.carrel.api.ApiException;
@@ -24,6 +25,9 @@ final class ConnectCalls {
     private final ApiClient client;
 
     record Content(String guid) {}
+
+    private record Limits(
+            @JsonProperty("max_bundle_bytes") @Nullable Long maxBytes) {}
 
     private record Uploaded(String id) {}
 
@@ -44,6 +48,12 @@ final class ConnectCalls {
     List<Content> named(String name) throws IOException {
         String query = "?name=" + URLEncoder.encode(name, StandardCharsets.UTF_8);
         return List.of(client.get(CONTENT + query, Content[].class));
+    }
+
+    /// The largest total size of an app's files. Older servers do not report it.
+    Optional<Long> maxBytes() throws IOException {
+        return Optional.ofNullable(client.get("/__api__/server_settings/applications", Limits.class)
+                .maxBytes());
     }
 
     Content create(String name, String title) throws IOException {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.carrel.api.ApiClient;
+import org.carrel.api.ApiException;
 import org.carrel.api.ApiWords;
 import org.carrel.api.Json;
 import org.carrel.api.MetadataInfo;
@@ -63,9 +64,8 @@ final class MetaCommand implements Callable<Integer> {
         Map<String, String> set = set();
         String path = ApiWords.NODES + "/" + name + "/metadata";
         ApiClient client = server.client(environment);
-        MetadataInfo now = set.isEmpty() && removed.isEmpty()
-                ? client.get(path, MetadataInfo.class)
-                : client.post(path, new MetadataRequest(set, removed), MetadataInfo.class);
+        MetadataInfo now =
+                set.isEmpty() && removed.isEmpty() ? client.get(path, MetadataInfo.class) : change(client, path, set);
         if (server.json) environment.out().println(Json.pretty(now));
         else if (now.metadata().isEmpty())
             environment.out().println(Formatting.clean(now.node()) + " has no metadata.");
@@ -73,6 +73,17 @@ final class MetaCommand implements Callable<Integer> {
             new TreeMap<>(now.metadata())
                     .forEach((key, value) -> environment.out().println(Formatting.clean(key + "=" + value)));
         return Exit.OK.code();
+    }
+
+    private MetadataInfo change(ApiClient client, String path, Map<String, String> set) throws IOException, Failure {
+        try {
+            return client.post(path, new MetadataRequest(set, removed), MetadataInfo.class);
+        } catch (ApiException refused) {
+            // Too many entries. Unlike other conflicts, this one does not go away by waiting.
+            if (refused.status() == 409)
+                throw new Failure(Exit.FAILED, Formatting.clean(String.valueOf(refused.getMessage())));
+            throw refused;
+        }
     }
 
     private Map<String, String> set() throws Failure {

@@ -232,7 +232,14 @@ final class PublishCommand implements Callable<Integer> {
 
     private record Result(String app, String guid, int version, boolean live, String url) {}
 
-    private void foretell(Bundle.Contents contents, Optional<PublishedInfo> known, ApiClient client) throws Failure {
+    private void foretell(Bundle.Contents contents, Optional<PublishedInfo> known, ApiClient client)
+            throws IOException, Failure {
+        long maxBytes = new ConnectCalls(client).maxBytes().orElse(Long.MAX_VALUE);
+        if (contents.bytes() > maxBytes)
+            throw new Failure(
+                    Exit.FAILED,
+                    "The server would refuse this app, because its files are larger than " + (maxBytes >> 20)
+                            + " MiB. Remove large files, or ask an administrator to raise `publishing.size`.");
         if (!server.json) {
             say(environment.out(), "Would publish " + target(known, client) + ". Nothing was uploaded.");
             return;

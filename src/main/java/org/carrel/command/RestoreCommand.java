@@ -125,6 +125,9 @@ public final class RestoreCommand implements Callable<Integer> {
             System.out.println("The files below " + link + " were not restored, because it is a symbolic link that"
                     + " belongs to another user. Remove the link, or make root its owner with `chown -h`, and"
                     + " restore again.");
+        if (!result.name().value().equals(node.name()))
+            System.out.println("Warning: this machine would start as node " + result.name() + ", not as " + node.name()
+                    + ". Before you start Carrel, set `node: {name: " + node.name() + "}` in " + node.settings() + ".");
         System.out.println("Next: check the addresses in " + node.settings()
                 + ", and install R and any other software that the apps need. Then start"
                 + " Carrel with `systemctl start carrel` or with: carrel up --config " + node.settings());

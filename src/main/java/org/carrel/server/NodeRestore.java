@@ -70,7 +70,9 @@ public final class NodeRestore implements AutoCloseable {
 
     /// @param suffix         what was appended to the names of existing files that differed from the backup
     /// @param homesDirectory where the homes are, including those that were set aside
-    public record Result(HomeRestore.Result homes, FilesRestore.Result files, String suffix, Path homesDirectory) {}
+    /// @param name           the node's name according to the restored settings on this machine
+    public record Result(
+            HomeRestore.Result homes, FilesRestore.Result files, String suffix, Path homesDirectory, NodeName name) {}
 
     /// Provides the decrypted archive for each pass, and closes it after the restore.
     public interface Source {
@@ -116,7 +118,8 @@ public final class NodeRestore implements AutoCloseable {
                 homes == null ? HomeRestore.Result.NOTHING : homes.result(),
                 restoredFiles,
                 suffix,
-                Launchers.directories(restored()).homes());
+                Launchers.directories(restored()).homes(),
+                restored().node().name());
     }
 
     /// One pass over the complete parts of the nodes that are being restored.

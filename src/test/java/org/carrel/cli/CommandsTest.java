@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TimeZone;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.carrel.api.Json;
 import org.carrel.domain.app.AppChanges;
@@ -699,6 +700,9 @@ class CommandsTest {
         assertThat(run("meta", "n1", "--remove", "sum", "--json")).isZero();
         assertThat(output()).contains("\"rack\" : \"b2\"").doesNotContain("sum");
         assertThat(run("meta", "n1", "rack")).isEqualTo(2);
+        Stream<String> tooMany = IntStream.rangeClosed(0, 64).mapToObj(n -> "key" + n + "=x");
+        assertThat(run(Stream.concat(Stream.of("meta", "n1"), tooMany).toArray(String[]::new)))
+                .isEqualTo(1);
         assertThat(run("meta", "n9", "a=b")).isEqualTo(4);
         assertThat(run("meta", "../x")).isEqualTo(2);
     }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -130,6 +131,11 @@ class PublishCommandTest {
                         .asInt())
                 .isEqualTo(4);
         assertThat(run("published", "versions", "dry")).isEqualTo(4);
+        try (RandomAccessFile sparse = new RandomAccessFile(directory + "/large.bin", "rw")) {
+            sparse.setLength(3L << 30);
+        }
+        assertThat(run("publish", directory, "--dry-run")).isEqualTo(1);
+        assertThat(errors()).contains("`publishing.size`");
     }
 
     @Test

@@ -45,7 +45,7 @@ public final class ConnectFace implements Handler {
         PermissionCalls permissions = new PermissionCalls(publishing);
         table = List.of(
                 new Row("GET", "/v1/user", ServerCalls::user),
-                new Row("GET", "/server_settings/applications", ServerCalls::applications),
+                new Row("GET", "/server_settings/applications", _ -> ServerCalls.applications(publishing.mostBytes())),
                 new Row("GET", "/server_settings/scheduler", ServerCalls::scheduler),
                 new Row("GET", "/server_settings/scheduler/*", ServerCalls::scheduler),
                 new Row("GET", "/v1/server_settings/(?:r|python|quarto)", ServerCalls::runtimes),

@@ -38,8 +38,9 @@ final class ServerCalls {
                 .put("locked", false));
     }
 
-    static Answer.Whole applications(ConnectCall call) {
-        ObjectNode settings = object().put("run_as_current_user", false);
+    /// @param maxBundleBytes not one of Connect's fields; `carrel publish` reads it
+    static Answer.Whole applications(long maxBundleBytes) {
+        ObjectNode settings = object().put("run_as_current_user", false).put("max_bundle_bytes", maxBundleBytes);
         settings.putArray("access_types").add("acl").add("logged_in");
         return ok(settings);
     }
