@@ -5,7 +5,7 @@ Release: 1
 Summary: Multi-user server for Shiny, Jupyter and RStudio sessions
 License: Apache-2.0 AND GPL-2.0-only WITH Classpath-exception-2.0
 AutoReqProv: no
-Requires: glibc >= %{glibc}, util-linux, shadow-utils
+Requires: glibc >= %{glibc}, ca-certificates, util-linux, shadow-utils
 Recommends: rsync
 Suggests: python3
 

@@ -11,7 +11,7 @@ mirror=${MIRROR:-$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Pack
 # ---- a system and its systemd
 fresh() { # $1: suite; $system becomes a copy
     [ -x "$place/$1/usr/bin/apt-get" ] ||
-        debootstrap --variant=minbase --include=systemd-sysv,dbus,rpm "$1" "$place/$1" "$mirror" >"$place/$1.log" 2>&1
+        debootstrap --variant=minbase --include=systemd-sysv,dbus,rpm,ca-certificates "$1" "$place/$1" "$mirror" >"$place/$1.log" 2>&1
     system=$place/$1.now
     rm -rf "$system"
     cp -a "$place/$1" "$system"

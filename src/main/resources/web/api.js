@@ -9,8 +9,8 @@ let signingOut = false;
 let reading = new AbortController();
 let isLookingWhy = false;
 let toldWhy = false;
-/** That the reader has just proved again who they are; kept by this page alone. */
-let confirmation = confirmedElsewhere();
+/** Shows that the user has recently re-authenticated. */
+let confirmation = confirmedElsewhere() || storedConfirmation();
 
 /** What the API answered instead of success: a sentence with the next step, and a word where scripts may go by it. */
 export class Trouble extends Error {
@@ -25,7 +25,27 @@ export class Trouble extends Error {
 function confirmedElsewhere() {
   const [, given = ""] = /^#confirmed=(.+)$/.exec(location.hash) ?? [];
   if (given) history.replaceState(null, "", location.pathname + location.search);
+  return given && keep(given);
+}
+
+/** The tab keeps it only if no app can read this origin's storage (ADR 61), and forgets it a minute before it expires. */
+function keep(given) {
+  try {
+    if (facts().isolated) sessionStorage.setItem("confirmation", JSON.stringify({ given, csrf: facts().me?.csrf, until: Date.now() + 29 * 60_000 }));
+  } catch {
+    // storage is blocked, so only this page keeps it
+  }
   return given;
+}
+
+/** The CSRF token changes with each sign-in. */
+function storedConfirmation() {
+  try {
+    const { given, csrf, until } = JSON.parse(sessionStorage.getItem("confirmation") ?? "{}");
+    return until > Date.now() && csrf === facts().me?.csrf ? given : "";
+  } catch {
+    return "";
+  }
 }
 
 export function facts() {
@@ -76,6 +96,7 @@ export function hasProved() {
 /** Says again who one is; what needs that may be done for some minutes then. */
 export async function prove(user, password) {
   ({ confirmation } = await (await unsafe("POST", "/confirmation", { user, password })).json());
+  keep(confirmation);
 }
 
 /**

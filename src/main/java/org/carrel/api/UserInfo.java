@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A user, as administrators see them.
 /// @param from  `file`: named in the users file of this machine; `register`: added here; else the provider's word
-/// @param state `active`, `invited` (has no password yet) or `disabled`
+/// @param state `active`, `invited` (has no password yet), `signed-out` (must sign in at the provider again) or
+///              `disabled`
 /// @param since was added, or signed in for the first time
 /// @param seen  signed in last, to the hour
 @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -37,6 +37,9 @@ public interface Authenticator {
     sealed interface Verdict {
         record Known(Account account) implements Verdict {}
 
+        /// The password is correct, but this user must sign in at an identity provider.
+        record ConfirmsOnly(Account account) implements Verdict {}
+
         /// Somebody of a directory, who becomes a user by it.
         record Vouched(Claims claims) implements Verdict {}
 

@@ -6,11 +6,14 @@ import java.time.InstantSource;
 import java.util.Optional;
 import org.carrel.http.RequestHead;
 
-/// That somebody signed in has just proved again who they are: by their password, or at their provider. The page that
-/// asked keeps it, not the browser, so no other page sends it along; and it counts only with the cookie of the same
-/// sign-in. Nothing of it is kept here, so it holds at every gateway.
+/// Shows that a signed-in user has recently re-authenticated, with a password or at a provider. A confirmation is valid
+/// only with the cookie of the same sign-in. The server stores nothing, so every gateway accepts it.
+///
+/// Where apps share the portal's origin, only the page that asked keeps it (ADR 12). On an isolated portal it lasts
+/// longer, and the browser tab keeps it (ADR 61).
 public final class Confirmations {
     public static final Duration LIFE = Duration.ofMinutes(5);
+    public static final Duration TAB_LIFE = Duration.ofMinutes(30);
     private static final String PURPOSE = "confirmation";
 
     private final Signer signer;
@@ -28,14 +31,15 @@ public final class Confirmations {
 
     /// Whoever calls this has seen the proof.
     /// @return empty when this browser isn't signed in
-    public Optional<Confirmation> give(RequestHead head) {
-        return login(head).map(this::give);
+    public Optional<Confirmation> give(RequestHead head, boolean isPortalIsolated) {
+        return login(head).map(login -> give(login, isPortalIsolated));
     }
 
     /// For a sign-in that has just begun by such a proof.
-    Confirmation give(String login) {
-        Instant expires = Instant.ofEpochSecond(clock.instant().plus(LIFE).getEpochSecond());
-        return new Confirmation(signer.sign(PURPOSE, login + " " + expires.getEpochSecond()), expires);
+    Confirmation give(String login, boolean isPortalIsolated) {
+        long expires = clock.instant().plus(isPortalIsolated ? TAB_LIFE : LIFE).getEpochSecond();
+
+        return new Confirmation(signer.sign(PURPOSE, login + " " + expires), Instant.ofEpochSecond(expires));
     }
 
     public boolean holds(RequestHead head, String given) {

@@ -6,8 +6,11 @@ import java.net.URI;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.carrel.config.OidcSettings;
 import org.carrel.config.ProviderSettings;
+import org.carrel.domain.user.ProviderId;
 import org.carrel.file.OptionalLibrary;
 
 /// Providers of OpenID Connect, as the settings name them. Without one its library stays closed.
@@ -24,6 +27,13 @@ public final class OidcProviders {
         for (ProviderSettings each : providers)
             if (each.way() instanceof OidcSettings oidc) opened.add(open(each, oidc, portal, clock));
         return opened;
+    }
+
+    public static Set<ProviderId> ids(List<ProviderSettings> providers) {
+        return providers.stream()
+                .filter(it -> it.way() instanceof OidcSettings)
+                .map(ProviderSettings::id)
+                .collect(Collectors.toSet());
     }
 
     private static RedirectProvider open(ProviderSettings each, OidcSettings oidc, URI portal, InstantSource clock)

@@ -11,8 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.regex.Pattern;
 import org.carrel.auth.Enrolments.Enrolled;
 import org.carrel.auth.RedirectProvider.Verdict;
 import org.carrel.auth.SignedIdentities.Proven;
@@ -33,9 +33,9 @@ public final class ProviderSignIn {
     static final int ATTEMPTS_MOST = 5;
 
     private static final int FINISHING_MOST = 64;
-    /// Pages that change users or make tokens. No other is told that somebody has just proved who they are: in
-    /// path mode it may be a session's.
-    private static final Set<String> CONFIRMED = Set.of("/people", "/account");
+    /// The pages that ask for a confirmation. No other page gets one, because in path mode it may be a session's.
+    private static final Pattern CONFIRMED =
+            Pattern.compile("(/people|/account|/published(/[A-Za-z0-9-]+){0,4})(\\?.*)?");
 
     private final Map<ProviderId, RedirectProvider> providers = new LinkedHashMap<>();
     private final Signer signer;
@@ -128,13 +128,15 @@ public final class ProviderSignIn {
     }
 
     /// @param parameters with which the browser came back
-    public Finished finish(RedirectProvider provider, Map<String, String> parameters, RequestHead head)
+    /// @param isPortalIsolated whether only Carrel's own scripts run on the portal's origin
+    public Finished finish(
+            RedirectProvider provider, Map<String, String> parameters, RequestHead head, boolean isPortalIsolated)
             throws IOException, InterruptedException {
         Optional<SignInAttempt> attempt = attempt(provider, parameters.getOrDefault("state", ""), head);
         if (attempt.isEmpty()) return new Finished.Stale();
         if (!places.tryAcquire()) return new Finished.Busy();
         try {
-            return finished(provider, attempt.get(), parameters, head);
+            return finished(provider, attempt.get(), parameters, head, isPortalIsolated);
         } finally {
             places.release();
         }
@@ -164,9 +166,16 @@ public final class ProviderSignIn {
     }
 
     private Finished finished(
-            RedirectProvider provider, SignInAttempt attempt, Map<String, String> parameters, RequestHead head)
+            RedirectProvider provider,
+            SignInAttempt attempt,
+            Map<String, String> parameters,
+            RequestHead head,
+            boolean isPortalIsolated)
             throws IOException, InterruptedException {
         Verdict verdict = provider.finish(attempt, parameters);
+        // In path mode an app's script could open this sign-in in a window and read the confirmation.
+        if (isPortalIsolated && verdict instanceof Verdict.Unconfirmed(var accepted) && accepted.isPresent())
+            verdict = accepted.get();
         if (!(verdict instanceof Verdict.Vouched vouched)) {
             LOG.warn("sign-in refused from={} by={} cause={}", head.remote().getHostAddress(), provider.id(), verdict);
             signIn.failed(verdict instanceof Verdict.Unreachable, head);
@@ -177,10 +186,11 @@ public final class ProviderSignIn {
                 String login = revocations.newSignInId(account.user(), mark(attempt, vouched));
                 List<Header> cookies = cookies(account, attempt, vouched, login, head);
                 // behind #, which browsers send to nobody
-                String confirmed =
-                        attempt.anew() && CONFIRMED.contains(attempt.next().split("\\?", 2)[0])
-                                ? "#confirmed=" + confirmations.give(login).text()
-                                : "";
+                String confirmed = attempt.anew()
+                                && CONFIRMED.matcher(attempt.next()).matches()
+                        ? "#confirmed="
+                                + confirmations.give(login, isPortalIsolated).text()
+                        : "";
                 yield new Finished.Welcome(attempt.next() + confirmed, cookies);
             }
             case Enrolled.Refused(var word, var why) -> new Finished.Refused(attempt.next(), word, why);

@@ -50,6 +50,20 @@ public interface RedirectProvider extends SubjectLookup, ProviderCheck {
         record Vouched(Claims claims, Optional<String> session, String hint, Optional<String> refreshToken)
                 implements Verdict {}
 
+        /// The provider was asked to re-authenticate the user, but does not report whether it did.
+        /// @param signIn present if the settings accept the sign-in itself as a confirmation
+        record Unconfirmed(Optional<Vouched> signIn) implements Verdict {
+            /// For the log, without the tokens.
+            @Override
+            public String toString() {
+                return "the ID token has no `auth_time` claim; see \"Confirm identity\" in docs/guide/sign-in.md";
+            }
+        }
+
+        /// The account does not meet the `allow` setting.
+        /// @param why for the log
+        record NotAllowed(String why) implements Verdict {}
+
         /// The user turned back there, or may not come here.
         record Declined() implements Verdict {}
 

@@ -58,6 +58,7 @@ public final class SignIn {
         default String word() {
             return switch (this) {
                 case Welcome welcome -> Entry.OK;
+                case ConfirmsOnly _ -> "confirmation-only";
                 case Wrong wrong -> "wrong";
                 case Wait wait -> "throttled";
                 case Busy busy -> "busy";
@@ -68,6 +69,9 @@ public final class SignIn {
         }
 
         record Welcome(Account account) implements Outcome {}
+
+        /// The password is correct, but it only confirms the identity of a user who is already signed in.
+        record ConfirmsOnly(Account account) implements Outcome {}
 
         /// unknown user and wrong password: the same answer
         record Wrong() implements Outcome {}
@@ -160,6 +164,10 @@ public final class SignIn {
             switch (verdict(way, credentials)) {
                 case Verdict.Known(var account) -> {
                     return welcome(account, credentials, way, from);
+                }
+                case Verdict.ConfirmsOnly(var account) -> {
+                    loginThrottle.succeeded(credentials.name(), from);
+                    return new Outcome.ConfirmsOnly(account);
                 }
                 case Verdict.Vouched(var claims) -> {
                     return switch (enrol(claims, Optional.empty())) {

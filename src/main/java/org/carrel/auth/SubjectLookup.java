@@ -25,6 +25,14 @@ public interface SubjectLookup {
         /// @param why for administrators
         record Disabled(String why) implements Status {}
 
+        /// The provider no longer accepts the refresh token. Only a new sign-in can show that the account is open.
+        /// @param why for administrators
+        record SignInRequired(String why) implements Status {}
+
+        /// The provider responded with an error that may be about this user or about the provider itself.
+        /// @param why for administrators
+        record Refused(String why) implements Status {}
+
         /// It answers, but tells nothing of this one until they sign in again: their sign-in there has ended.
         record Unknown() implements Status {}
 

@@ -108,7 +108,7 @@ final class ServerOptions {
     ApiClient trusting(ApiClient client, CommandEnvironment environment) throws IOException {
         Optional<Path> file = authorities(authorities, environment);
         boolean encrypted = client.address() instanceof ServerAddress.Web web && web.tls();
-        return encrypted && file.isPresent() ? client.trusting(CaFile.trusting(file)) : client;
+        return encrypted ? client.trusting(CaFile.trusting(file)) : client;
     }
 
     /// @param given on the command line

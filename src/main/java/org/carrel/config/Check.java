@@ -224,6 +224,9 @@ public final class Check {
         for (Path file : provider.way().files())
             looks.closed(file)
                     .ifPresent(closed -> findings.warning(SourcePosition.of(file.toString()), closed.sentence()));
+        if (provider.way() instanceof OidcSettings oidc)
+            for (String warning : oidc.warnings())
+                findings.warning(where, "sign-in.providers." + provider.id() + ": " + warning);
         for (String fault : looks.faults(provider))
             findings.warning(where, "users cannot sign in with sign-in.providers." + provider.id() + ": " + fault);
     }

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /// A directory: OpenLDAP, Active Directory and others.
 /// @param servers      asked in this order: `ldaps://host`, or `ldap://host` with StartTLS
 /// @param insecure     no StartTLS: everybody on the way can read the passwords
-/// @param caFile       PEM; who signed the servers' certificates; empty: an authority that every Java knows
+/// @param caFile       PEM; who signed the servers' certificates; empty: the machine's trust store
 /// @param bind         whom Carrel itself signs in as to search; empty: nobody
 /// @param passwordFile of `bind`
 /// @param base         below which people are

@@ -3,6 +3,7 @@ package org.carrel.config;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.carrel.domain.user.MailAddress;
@@ -13,14 +14,16 @@ import org.carrel.domain.user.MailAddress;
 /// @param from         who its mails are from
 /// @param user         whom Carrel signs in as; empty: nobody
 /// @param passwordFile of `user`, a line
-/// @param caFile       PEM; who vouches for the server's certificate; empty: an authority that every Java knows
+/// @param caFile       PEM; who vouches for the server's certificate; empty: the machine's trust store
+/// @param oauth        if present, `passwordFile` holds this client's secret
 public record MailSettings(
         URI server,
         boolean requireTls,
         MailAddress from,
         Optional<String> user,
         Optional<Path> passwordFile,
-        Optional<Path> caFile) {
+        Optional<Path> caFile,
+        Optional<OAuth> oauth) {
     private static final Pattern SERVER =
             Pattern.compile("smtps?://([A-Za-z0-9.-]+|\\[[0-9a-fA-F:.]+\\])(:\\d{1,5})?/?");
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d+){3}|\\[::1\\]");
@@ -29,6 +32,29 @@ public record MailSettings(
     /// RFC 8314
     private static final int SUBMISSIONS = 465;
 
+    /// An OAuth client that may send mail as `user`.
+    public record OAuth(URI tokenUrl, String clientId, String scope) {
+        private static Optional<OAuth> read(SectionReader section) {
+            Optional<URI> url = section.value("token-url", OAuth::url);
+            Optional<String> client = section.string("client-id");
+            String scope = section.string("scope").orElse("https://outlook.office365.com/.default");
+            section.done();
+            for (String needed : List.of("token-url", "client-id"))
+                if (!section.has(needed)) section.error(needed, "is missing");
+            return url.flatMap(it -> client.map(id -> new OAuth(it, id, scope)));
+        }
+
+        private static URI url(String text) {
+            URI url = URI.create(text);
+            boolean isSafe = url.getHost() != null
+                    && (text.startsWith("https://")
+                            || text.startsWith("http://")
+                                    && LOOPBACK.matcher(url.getHost()).matches());
+            if (!isSafe) throw new InvalidValueException("must be an https:// URL", text);
+            return url;
+        }
+    }
+
     /// @return empty when something is missing, which is reported then
     static Optional<MailSettings> read(SectionReader section, Path base) {
         Optional<URI> server = section.value("server", MailSettings::server);
@@ -36,6 +62,9 @@ public record MailSettings(
         Optional<String> user = section.string("user");
         Optional<Path> password = file(section, "password-file", base);
         Optional<Path> authorities = file(section, "ca-file", base);
+        Optional<OAuth> oauth = section.section("oauth").flatMap(OAuth::read);
+        if (oauth.isPresent() && user.isEmpty())
+            section.error("oauth", "requires `user` (the mailbox) and `password-file` (the client secret)");
         boolean isHere =
                 server.filter(it -> LOOPBACK.matcher(it.getHost()).matches()).isPresent();
         boolean requireTls = section.has("require-tls") ? section.flag("require-tls") : !isHere;
@@ -50,7 +79,7 @@ public record MailSettings(
                 && !isHere
                 && server.get().getScheme().equals("smtp"))
             section.error("require-tls", "must be true when a password is sent to the mail server");
-        return Optional.of(new MailSettings(server.get(), requireTls, from.get(), user, password, authorities));
+        return Optional.of(new MailSettings(server.get(), requireTls, from.get(), user, password, authorities, oauth));
     }
 
     private static Optional<Path> file(SectionReader section, String key, Path base) {

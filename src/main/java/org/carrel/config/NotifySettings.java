@@ -8,9 +8,10 @@ import org.carrel.domain.user.MailAddress;
 
 /// How administrators hear of a machine that fell silent.
 /// @param webhook gets a POST of JSON
+/// @param format  of that JSON
 /// @param mail    who gets a mail
-public record NotifySettings(Optional<URI> webhook, List<MailAddress> mail) {
-    public static final NotifySettings NONE = new NotifySettings(Optional.empty(), List.of());
+public record NotifySettings(Optional<URI> webhook, WebhookFormat format, List<MailAddress> mail) {
+    public static final NotifySettings NONE = new NotifySettings(Optional.empty(), WebhookFormat.JSON, List.of());
     private static final Pattern WEBHOOK = Pattern.compile("https?://[^\\s/@]+(/\\S*)?");
 
     public NotifySettings {
@@ -19,6 +20,9 @@ public record NotifySettings(Optional<URI> webhook, List<MailAddress> mail) {
 
     static NotifySettings read(SectionReader section, boolean canSendMail) {
         Optional<URI> webhook = section.value("webhook", NotifySettings::webhook);
+        WebhookFormat format = section.value("webhook-format", WebhookFormat::parse)
+                .or(() -> webhook.map(WebhookFormat::of))
+                .orElse(WebhookFormat.JSON);
         List<MailAddress> mail = section.list("mail", MailSettings::address).orElse(List.of());
         if (!mail.isEmpty() && !canSendMail)
             section.error(
@@ -26,7 +30,7 @@ public record NotifySettings(Optional<URI> webhook, List<MailAddress> mail) {
                     "requires a mail server; add `mail: {server:"
                             + " smtp://mail.lab.example, from: carrel@lab.example}`");
         section.done();
-        return new NotifySettings(webhook, mail);
+        return new NotifySettings(webhook, format, mail);
     }
 
     private static URI webhook(String text) {

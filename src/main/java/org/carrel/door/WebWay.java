@@ -16,6 +16,7 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.util.concurrent.Promise;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
+import org.carrel.file.CaFile;
 import org.carrel.port.DoorUrl;
 
 /// The caller's side of a door behind an HTTP proxy: TLS with the proxy where its URL wants it, by the certificates
@@ -65,6 +66,7 @@ final class WebWay extends ChannelInitializer<Channel> {
         private static SslContext make() {
             try {
                 return SslContextBuilder.forClient()
+                        .trustManager(CaFile.ofMachine()[0])
                         .sslProvider(SslProvider.JDK)
                         .build();
             } catch (SSLException impossible) {

@@ -6,12 +6,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.carrel.api.ConfirmationAnswer;
 import org.carrel.api.TokenAnswer;
 import org.carrel.api.TokenInfo;
 import org.carrel.auth.Auth;
 import org.carrel.auth.SignIn.Outcome;
 import org.carrel.auth.Tokens;
+import org.carrel.domain.route.Addresses;
 import org.carrel.domain.user.ClientKey;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
@@ -36,6 +38,7 @@ public final class AuthFaces {
         return (String user, String password, RequestHead asked) -> switch (auth.signIn()
                 .attempt(user, password, asked)) {
             case Outcome.Welcome(var account) -> new Passwords.Checked.Right(account.principal());
+            case Outcome.ConfirmsOnly(var account) -> new Passwords.Checked.ConfirmsOnly(account.principal());
             case Outcome.Wrong() -> new Passwords.Checked.Wrong();
             case Outcome.Wait(var left) -> new Passwords.Checked.Later(left);
             case Outcome.Busy(var left) -> new Passwords.Checked.Later(left);
@@ -59,12 +62,15 @@ public final class AuthFaces {
         };
     }
 
-    public static ConfirmationDesk confirmations(Auth auth) {
+    public static ConfirmationDesk confirmations(Auth auth, Supplier<Addresses> addresses) {
         return new ConfirmationDesk() {
+
             @Override
             public Optional<ConfirmationAnswer> give(Request request) {
                 return auth.confirmations()
-                        .give(request.head())
+                        .give(
+                                request.head(),
+                                addresses.get().isPortalIsolated(request.head().authority()))
                         .map(it -> new ConfirmationAnswer(it.text(), it.expires()));
             }
 

@@ -42,6 +42,7 @@ final class InvitationPages {
                         .note(Entry.of(What.PASSWORD_CHANGED, account.user(), Entry.OK)
                                 .with("by", "invitation")
                                 .asked(request.head()));
+                if (!invitations.signsIn(account.user())) yield PageWriter.redirect(303, "/account");
                 // whoever was signed in here before is out, as on the sign-in page
                 means.auth().signOut(request.head());
                 yield SignInPages.with(

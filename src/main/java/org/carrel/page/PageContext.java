@@ -82,6 +82,10 @@ record PageContext(
         return writer.page(head, 200, new PageFacts.OnwardFacts(), "/web", List.of(), places);
     }
 
+    boolean isIsolated(Request request) {
+        return addresses.get().isPortalIsolated(request.head().authority());
+    }
+
     String title() {
         return settings.house().branding().name();
     }

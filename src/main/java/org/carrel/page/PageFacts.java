@@ -122,7 +122,9 @@ public sealed interface PageFacts {
             boolean mayPublish,
             long mostBytes,
             String password,
-            @Nullable String again) implements PageFacts {
+            @Nullable String again,
+            boolean isolated)
+            implements PageFacts {
         @Override
         public String page() {
             return "published";
@@ -139,7 +141,8 @@ public sealed interface PageFacts {
             boolean mayPublish,
             long mostBytes,
             String password,
-            @Nullable String again)
+            @Nullable String again,
+            boolean isolated)
             implements PageFacts {
         @Override
         public String page() {
@@ -179,13 +182,16 @@ public sealed interface PageFacts {
     /// @param password as in `AccountFacts`
     /// @param again    where this user proves again who they are; the page adds where to come back to. Absent: by a
     ///                 password, on the page
+    /// @param isolated whether the tab may keep a confirmation for other pages (ADR 61)
     record PeopleFacts(
             String title,
             Me me,
             boolean mail,
             List<String> proxies,
             String password,
-            @Nullable String again) implements PageFacts {
+            @Nullable String again,
+            boolean isolated)
+            implements PageFacts {
         @Override
         public String page() {
             return "people";
@@ -198,7 +204,8 @@ public sealed interface PageFacts {
     /// @param again    as in `PeopleFacts`
     /// @param publishes as in `HomeFacts`
     record AccountFacts(
-            String title, Me me, String password, @Nullable String again, boolean publishes) implements PageFacts {
+            String title, Me me, String password, @Nullable String again, boolean isolated, boolean publishes)
+            implements PageFacts {
         @Override
         public String page() {
             return "account";

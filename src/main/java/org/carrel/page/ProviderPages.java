@@ -53,7 +53,9 @@ final class ProviderPages {
     }
 
     private Answer finish(Request request, RedirectProvider provider) throws IOException, InterruptedException {
-        Answer.Whole answer = switch (means.providers().finish(provider, request.parameters(), request.head())) {
+
+        Answer.Whole answer = switch (means.providers()
+                .finish(provider, request.parameters(), request.head(), means.isIsolated(request))) {
             case Finished.Welcome(var next, var cookies) ->
                 SignInPages.with(means.onward(request.head(), next), cookies);
             // another tab may have finished it
@@ -97,6 +99,24 @@ final class ProviderPages {
                         "declined",
                         "Sign-in at " + provider.title() + " failed; try again, or ask the provider's"
                                 + " administrator whether you have access to this portal");
+            case Verdict.NotAllowed _ ->
+                again(
+                        request,
+                        403,
+                        next,
+                        provider,
+                        "not-allowed",
+                        "Your account at " + provider.title() + " is not allowed to use this portal; sign in with"
+                                + " another account, or contact an administrator");
+            case Verdict.Unconfirmed _ ->
+                again(
+                        request,
+                        403,
+                        next,
+                        provider,
+                        "unconfirmed",
+                        provider.title() + " cannot confirm that you signed in again; ask an administrator"
+                                + " for a link to set a confirmation password");
             case Verdict.ClocksDiffer clocks ->
                 signIn.notByProvider(
                         request,

@@ -32,7 +32,8 @@ record PublishedPages(PageContext means, Publishing publishing) {
         long most = publishing.mostBytes();
         try {
             PageFacts facts = path.equals(LIST)
-                    ? new PublishedListFacts(means.title(), me, mayPublish, most, password, again)
+                    ? new PublishedListFacts(
+                            means.title(), me, mayPublish, most, password, again, means.isIsolated(request))
                     : new PublishedAppFacts(
                             means.title(),
                             me,
@@ -41,7 +42,8 @@ record PublishedPages(PageContext means, Publishing publishing) {
                             mayPublish,
                             most,
                             password,
-                            again);
+                            again,
+                            means.isIsolated(request));
             return means.writer().page(request.head(), 200, facts);
         } catch (PublishRefusal none) {
             return means.absent(request);

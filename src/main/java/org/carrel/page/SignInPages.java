@@ -139,6 +139,15 @@ final class SignInPages {
                         "busy",
                         "Too many users are signing in right now; try again",
                         Optional.of(left));
+            case Outcome.ConfirmsOnly _ ->
+                form(
+                        request,
+                        403,
+                        next,
+                        "",
+                        "confirms-only",
+                        "This password only confirms sensitive changes; sign in with your organization's account",
+                        Optional.empty());
             case Outcome.Barred(var bar) ->
                 form(request, 403, next, user, bar.word(), bar.sentence(), Optional.empty());
             case Outcome.Refused(var word, var why) -> form(request, 403, next, user, word, why, Optional.empty());

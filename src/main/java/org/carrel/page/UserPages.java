@@ -67,7 +67,12 @@ final class UserPages {
         return page(
                 request,
                 new AccountFacts(
-                        means.title(), means.me(request, who), passwordOf(user), again(user), published.concern(who)));
+                        means.title(),
+                        means.me(request, who),
+                        passwordOf(user),
+                        again(user),
+                        means.isIsolated(request),
+                        published.concern(who)));
     }
 
     Answer published(Request request, Principal who) {
@@ -87,8 +92,10 @@ final class UserPages {
     }
 
     Answer people(Request request, Principal who) {
-        List<String> proxies =
-                users.desk().proxies().stream().map(ProviderId::value).sorted().toList();
+        List<String> proxies = users.desk().passwordProviders().stream()
+                .map(ProviderId::value)
+                .sorted()
+                .toList();
         UserId user = who.person();
         return page(
                 request,
@@ -98,7 +105,8 @@ final class UserPages {
                         users.post().isPresent(),
                         proxies,
                         passwordOf(user),
-                        again(user)));
+                        again(user),
+                        means.isIsolated(request)));
     }
 
     private Answer page(Request request, PageFacts facts) {
@@ -134,13 +142,14 @@ final class UserPages {
                 .user(user)
                 .flatMap(RegisteredUser::subject)
                 .map(subject -> subject.provider().value())
-                .filter(provider -> means.providers().provider(provider).isPresent())
+                .filter(_ -> users.desk().confirmsByRedirect(user))
                 .map(provider -> ProviderPages.SIGN_IN + provider + "?anew&next=")
                 .orElse(null);
     }
 
     private String passwordOf(UserId user) {
         if (users.file().find(user).isPresent()) return "file";
+        if (users.desk().confirmsByRedirect(user)) return "elsewhere";
         Optional<RegisteredUser> registered = users.desk().user(user);
         if (registered.filter(it -> !users.desk().mayHavePassword(it)).isPresent()) return "elsewhere";
         return registered

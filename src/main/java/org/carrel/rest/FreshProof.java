@@ -49,12 +49,24 @@ final class FreshProof {
     Principal check(ApiCall apiCall, String user, String password) throws InterruptedException {
         return switch (passwords.check(user, password, apiCall.head())) {
             case Checked.Right(var principal) -> principal;
+            case Checked.ConfirmsOnly(var principal) when isSignedInAs(apiCall, principal) -> principal;
+            case Checked.ConfirmsOnly _ ->
+                throw new Refusal(Problems.of(
+                        apiCall.head(),
+                        403,
+                        "this password works only in a browser in which you are signed in;"
+                                + " to create a token, run `carrel token --browser`"));
             case Checked.Wrong() -> throw needPassword(apiCall, "incorrect user name or password");
             case Checked.Later(var wait) ->
                 throw new Refusal(Problems.retry(
                         apiCall.head(), 429, "throttled", "too many password attempts; try again later", wait));
             case Checked.Refused(var why) -> throw new Refusal(Problems.of(apiCall.head(), 403, why));
         };
+    }
+
+    private static boolean isSignedInAs(ApiCall apiCall, Principal user) {
+        return apiCall.request().proof() == Proof.COOKIE
+                && apiCall.request().principal().map(Principal::user).equals(Optional.of(user.user()));
     }
 
     private static Refusal needPassword(ApiCall apiCall, String why) {

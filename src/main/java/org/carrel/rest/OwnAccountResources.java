@@ -116,6 +116,8 @@ final class OwnAccountResources {
             throw apiCall.refuse(400, why);
         });
         if (users.file().find(user).isPresent()) throw inFile(apiCall);
+        if (users.desk().confirmsByRedirect(user))
+            throw apiCall.refuse(409, "you sign in through an identity provider; change your password there");
         return switch (users.desk().password(user, PasswordHash.of(password))) {
             case Outcome.Done(var changed) -> {
                 audit.note(Entry.of(What.PASSWORD_CHANGED, user, Entry.OK)

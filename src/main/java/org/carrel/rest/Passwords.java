@@ -14,6 +14,9 @@ public interface Passwords {
         /// @param principal with everything the user may do
         record Right(Principal principal) implements Checked {}
 
+        /// The password is correct, but is valid only in a browser in which this user is signed in.
+        record ConfirmsOnly(Principal principal) implements Checked {}
+
         /// unknown user and wrong password: the same answer
         record Wrong() implements Checked {}
 

@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -29,7 +28,6 @@ import org.carrel.auth.invitation.UserInvitations.Invitation;
 import org.carrel.auth.register.UserDesk.Outcome;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.RegisteredUser;
-import org.carrel.domain.user.RegisteredUser.State;
 import org.carrel.domain.user.UserId;
 import org.carrel.http.Answer;
 import org.carrel.port.Audit;
@@ -337,14 +335,18 @@ final class UserResources {
                 account.user().value(), account.groups().stream().sorted().toList(), "file", "active", null, null);
     }
 
+    private static String stateOf(RegisteredUser user) {
+        if (user.mustSignInAgain()) return "signed-out";
+        if (!user.isActive()) return "disabled";
+        return user.subject().isEmpty() && user.administered().passwordHash().isEmpty() ? "invited" : "active";
+    }
+
     static UserInfo info(RegisteredUser user) {
-        boolean isInvited =
-                user.subject().isEmpty() && user.administered().passwordHash().isEmpty();
         return new UserInfo(
                 user.user().value(),
                 user.groups().stream().sorted().toList(),
                 user.subject().map(it -> it.provider().value()).orElse("register"),
-                !user.isActive() ? State.DISABLED.name().toLowerCase(Locale.ROOT) : isInvited ? "invited" : "active",
+                stateOf(user),
                 user.since().truncatedTo(ChronoUnit.MILLIS),
                 user.seen().equals(Instant.EPOCH) ? null : user.seen());
     }

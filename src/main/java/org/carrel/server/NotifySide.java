@@ -16,7 +16,10 @@ final class NotifySide {
 
     static List<Notifier.Channel> channels(Settings settings) throws IOException {
         List<Notifier.Channel> channels = new ArrayList<>();
-        settings.notification().webhook().ifPresent(address -> channels.add(new Webhook(address)));
+        settings.notification()
+                .webhook()
+                .ifPresent(address -> channels.add(
+                        new Webhook(address, settings.notification().format())));
         if (settings.mail().isEmpty()) return channels;
         Mailer mailer = Mailer.through(settings.mail().get());
         // each a channel, so that a wrong address keeps nobody else from being told

@@ -235,6 +235,12 @@ public final class Server implements AutoCloseable {
                     time);
             List<PasswordProvider> directories = launchers.passwordProviders().open(time);
             HeaderProviders proxies = new HeaderProviders(settings.providers());
+            UserDesk desk = new UserDesk(
+                    register,
+                    usersFile,
+                    this::standingElsewhere,
+                    proxies.ids(),
+                    OidcProviders.ids(settings.providers()));
             auth = Auth.open(
                     Launchers.authDirectory(settings),
                     store,
@@ -242,7 +248,8 @@ public final class Server implements AutoCloseable {
                     clusterKey.flatMap(key -> key.derived(ClusterSide.COOKIES)),
                     users,
                     Stream.concat(
-                                    Stream.of(new FileAuthenticator(usersFile, register::byPassword)),
+                                    Stream.of(new FileAuthenticator(
+                                            usersFile, register::byPassword, desk::signsInByRedirect)),
                                     directories.stream())
                             .toList(),
                     enrolments,
@@ -254,7 +261,6 @@ public final class Server implements AutoCloseable {
             InstantSource wallTime = InstantSource.system();
             providers = auth.signInAt(OidcProviders.open(settings.providers(), settings.portal(), wallTime), wallTime);
 
-            UserDesk desk = new UserDesk(register, usersFile, this::standingElsewhere, proxies.ids());
             administered = new Users(
                     desk,
                     usersFile::accounts,
@@ -538,7 +544,7 @@ public final class Server implements AutoCloseable {
                 plugIns::rules,
                 AuthFaces.tokens(auth, publishing),
                 AuthFaces.passwords(auth),
-                AuthFaces.confirmations(auth),
+                AuthFaces.confirmations(auth, this::addresses),
                 AuthFaces.csrf(auth),
                 auth.identities(),
                 user -> users.find(user).isPresent(),

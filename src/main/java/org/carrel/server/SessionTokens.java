@@ -181,8 +181,9 @@ final class SessionTokens implements AutoCloseable {
             case Status.Active(var _, var _, var token) ->
                 new Kept(token, now.plus(token.map(AccessToken::renewal).orElse(WITHOUT)), Optional.empty(), Map.of());
             // the one before may hold still
-            case Status.Unreachable _ -> new Kept(known.token(), now.plus(AGAIN), known.refused(), known.given());
-            case Status.Disabled _, Status.Unknown _ ->
+            case Status.Unreachable _, Status.Refused _ ->
+                new Kept(known.token(), now.plus(AGAIN), known.refused(), known.given());
+            case Status.Disabled _, Status.SignInRequired _, Status.Unknown _ ->
                 new Kept(Optional.empty(), Instant.MAX, Optional.of(refreshToken(user)), Map.of());
         };
     }

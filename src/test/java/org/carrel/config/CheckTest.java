@@ -326,4 +326,17 @@ class CheckTest {
                 .contains("peers:1:1: warning: ", "; this line is ignored")
                 .contains("peers: warning: the peers file lists no nodes");
     }
+
+    @Test
+    void a_public_provider_without_a_restriction_or_a_refresh_token_gets_warnings() {
+        new Written(directory).file(directory.resolve("users"), "");
+        String google =
+                "sign-in: {providers: {g: {kind: oidc, issuer: 'https://accounts.google.com', client-id: x%s}}}";
+        assertThat(text(check(google.formatted(""))))
+                .contains("anybody with an account at accounts.google.com", "no refresh token is requested");
+        assertThat(text(check(
+                        google.formatted(", allow: {claims: {hd: lab.example}}, parameters: {access_type: offline}"))))
+                .contains("redirect URI")
+                .doesNotContain("anybody with an account", "refresh token");
+    }
 }

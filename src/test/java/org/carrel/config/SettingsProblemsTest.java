@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -667,5 +668,38 @@ class SettingsProblemsTest {
                         "carrel.yaml:4:27: error: apps.c.start cannot be used for a"
                                 + " service, because service replicas are not started on demand",
                         "carrel.yaml:5:27: error: apps.d.start must be `ordinary`, `auto` or `fork`, not \"warm\"");
+    }
+
+    @Test
+    void a_restriction_that_would_have_no_effect_is_an_error() {
+        String provider =
+                "sign-in: {providers: {uni: {kind: oidc, issuer: 'https://login.lab.example', client-id: x, %s}}}";
+        Map.of(
+                        "allow: {}",
+                        "allow is empty",
+                        "allow: {domains: []}",
+                        "allow.domains is empty",
+                        "allow: {claims: {hd: []}}",
+                        "allow.claims.hd is empty",
+                        "allow: {domain: lab.example}",
+                        "unknown key",
+                        "allow: {domains: '@lab.example'}",
+                        "without @",
+                        "parameters: {nonce: x}",
+                        "cannot contain nonce")
+                .forEach((setting, error) -> assertThat(said(provider.formatted(setting)))
+                        .singleElement()
+                        .asString()
+                        .contains(error));
+    }
+
+    @Test
+    void the_mail_client_secret_is_never_sent_unencrypted() {
+        assertThat(
+                        said(
+                                "mail: {server: smtp://localhost, from: a@lab.example, oauth: {token-url: 'http://lab.example', client-id: x}}"))
+                .singleElement()
+                .asString()
+                .contains("must be an https:// URL");
     }
 }

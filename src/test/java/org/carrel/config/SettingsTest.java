@@ -304,9 +304,13 @@ class SettingsTest {
                                                 Optional.of(directory.resolve("secret")),
                                                 List.of("openid", "profile", "email"),
                                                 "preferred_username",
-                                                List.of("groups"),
+                                                "groups",
                                                 Optional.empty(),
-                                                true)),
+                                                true,
+                                                Optional.empty(),
+                                                AllowRule.EVERYBODY,
+                                                Map.of(),
+                                                false)),
                                 new ProviderSettings(
                                         new ProviderId("lab"),
                                         "lab",
@@ -518,6 +522,7 @@ class SettingsTest {
                                 new Prices(40_000, 1_000_000)),
                         new NotifySettings(
                                 Optional.of(java.net.URI.create("https://chat.lab.example/hooks/abc")),
+                                WebhookFormat.JSON,
                                 List.of(new MailAddress("ada@lab.example"))),
                         Optional.of(new MailSettings(
                                 java.net.URI.create("smtp://mail.lab.example:587"),
@@ -525,6 +530,7 @@ class SettingsTest {
                                 new MailAddress("carrel@lab.example"),
                                 Optional.of("carrel"),
                                 Optional.of(directory.resolve("keys")),
+                                Optional.empty(),
                                 Optional.empty())),
                         Optional.of(new BackupSettings(
                                 directory.resolve("backups"), RECIPIENT, LocalTime.of(4, 30), Duration.ofHours(12), 3)),

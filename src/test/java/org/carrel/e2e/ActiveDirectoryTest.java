@@ -160,4 +160,13 @@ class ActiveDirectoryTest extends DirectoryContract {
     void the_settings_hold_no_fault() throws Exception {
         assertThat(directly().faults()).isEmpty();
     }
+
+    @Test
+    void groups_include_the_primary_group_and_distribution_groups() throws Exception {
+        samba.tool("group", "add", "everybody", "--group-type=Distribution");
+        samba.tool("group", "addmembers", "everybody", "Domain Users");
+        assertThat(((Verdict.Vouched) signIn("dora")).claims().groups().orElseThrow())
+                .contains("Domain Users", "everybody")
+                .doesNotContain("stats");
+    }
 }

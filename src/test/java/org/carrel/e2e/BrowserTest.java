@@ -259,6 +259,10 @@ class BrowserTest {
             assertThat(account.locator("dialog [role=alert]")).containsText("Incorrect user name or password");
             account.keyboard().type(RunningCarrel.PASSWORD + "\n");
             assertThat(account.locator("#token")).isVisible();
+            // Sessions have their own origins here, so the next page does not ask again.
+            account.reload();
+            account.getByText("Create a token (30 days)").press("Enter");
+            assertThat(account.locator("#token")).isVisible();
             account.locator(".leave").press("Enter");
             home.waitForURL(Pattern.compile(".*/sign-in\\?.*"));
         }

@@ -102,8 +102,8 @@ class KeycloakClockTest {
     }
 
     @Test
-    void when_it_is_5_minutes_off_people_read_both_times() throws Exception {
-        assertThat(signIn(Duration.ofMinutes(5)).locator("#alert"))
+    void when_it_is_15_minutes_off_people_read_both_times() throws Exception {
+        assertThat(signIn(Duration.ofMinutes(15)).locator("#alert"))
                 .containsText(Pattern.compile("The clock of University shows .+, but this server’s clock shows .+"));
     }
 }

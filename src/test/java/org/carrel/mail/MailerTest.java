@@ -3,21 +3,22 @@ package org.carrel.mail;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.netty.handler.ssl.JdkSslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
+import com.sun.net.httpserver.HttpServer;
 import jakarta.mail.Session;
 import jakarta.mail.internet.MimeMessage;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import javax.net.ssl.SSLContext;
+import org.carrel.api.Json;
 import org.carrel.config.MailSettings;
 import org.carrel.domain.user.MailAddress;
 import org.carrel.support.PemFiles;
@@ -64,7 +65,7 @@ class MailerTest {
     void a_password_goes_only_to_a_server_whose_certificate_is_vouched_for() throws Exception {
         PemFiles files = PemFiles.make(directory, "mail");
         Path password = Files.writeString(directory.resolve("password"), "secret\n");
-        try (SmtpServer server = new SmtpServer(Optional.of(serving(files)))) {
+        try (SmtpServer server = new SmtpServer(Optional.of(files.serverContext()))) {
             Mail mail = new Mail(ADA, "", "");
             Mailer unknown = Mailer.through(through(server, true, Optional.of(password), Optional.empty()));
             assertThatThrownBy(() -> unknown.send(mail)).hasMessageContaining("certification path");
@@ -80,6 +81,43 @@ class MailerTest {
         }
     }
 
+    @Test
+    void with_oauth_the_mail_server_gets_an_access_token_instead_of_the_secret() throws Exception {
+        HttpServer tokens = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        tokens.createContext("/", exchange -> {
+            boolean isRight = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8)
+                    .equals("grant_type=client_credentials&client_id=app&client_secret=a%26b&scope=smtp");
+            exchange.sendResponseHeaders(isRight ? 200 : 401, 0);
+            exchange.getResponseBody()
+                    .write(Json.bytes(
+                            isRight ? Map.of("access_token", "t1") : Map.of("error_description", "wrong secret")));
+            exchange.close();
+        });
+        tokens.start();
+        PemFiles files = PemFiles.make(directory, "mail");
+        Path secret = Files.writeString(directory.resolve("secret"), "old");
+        URI url = URI.create("http://127.0.0.1:" + tokens.getAddress().getPort());
+        try (SmtpServer server = new SmtpServer(Optional.of(files.serverContext()))) {
+            Mailer mailer = Mailer.through(new MailSettings(
+                    URI.create("smtp://localhost:" + server.port()),
+                    true,
+                    ADA,
+                    Optional.of("box"),
+                    Optional.of(secret),
+                    Optional.of(files.certificate()),
+                    Optional.of(new MailSettings.OAuth(url, "app", "smtp"))));
+            assertThatThrownBy(() -> mailer.send(new Mail(ADA, "", ""))).hasMessageContaining("401: wrong secret");
+            Files.writeString(secret, "a&b\n");
+            mailer.send(new Mail(ADA, "", ""));
+            byte[] expected = "user=box\1auth=Bearer t1\1\1".getBytes(StandardCharsets.UTF_8);
+            assertThat(server.commands())
+                    .filteredOn(it -> it.contains("AUTH"))
+                    .containsExactly("tls: AUTH XOAUTH2 " + Base64.getEncoder().encodeToString(expected));
+        } finally {
+            tokens.stop(0);
+        }
+    }
+
     private static MailSettings through(
             SmtpServer server, boolean requireTls, Optional<Path> password, Optional<Path> authorities) {
         return new MailSettings(
@@ -88,15 +126,8 @@ class MailerTest {
                 new MailAddress("carrel@lab.example"),
                 password.map(it -> "carrel"),
                 password,
-                authorities);
-    }
-
-    private static SSLContext serving(PemFiles files) throws Exception {
-        return ((JdkSslContext) SslContextBuilder.forServer(
-                                files.certificate().toFile(), files.key().toFile())
-                        .sslProvider(SslProvider.JDK)
-                        .build())
-                .context();
+                authorities,
+                Optional.empty());
     }
 
     private static MimeMessage parsed(String mail) throws Exception {

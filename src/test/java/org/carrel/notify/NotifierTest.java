@@ -2,6 +2,7 @@ package org.carrel.notify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -11,6 +12,8 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.carrel.api.Json;
+import org.carrel.config.WebhookFormat;
 import org.carrel.domain.node.Metadata;
 import org.carrel.port.OtherNode;
 import org.carrel.support.Await;
@@ -35,8 +38,12 @@ class NotifierTest {
         URI hook = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/hook");
         InstantSource time = () -> FakeAgent.NOW.plus(NodeAlarm.AFTER);
         agent.sees(Members.node(2, OtherNode.State.UP, 1, Metadata.NONE));
-        try (Notifier notifier =
-                new Notifier(FakeAgent.NODE, agent, List.of(new Webhook(hook)), time, Duration.ofMillis(10))) {
+        try (Notifier notifier = new Notifier(
+                FakeAgent.NODE,
+                agent,
+                List.of(new Webhook(hook, WebhookFormat.of(hook))),
+                time,
+                Duration.ofMillis(10))) {
             Await.until("it has looked", () -> notifier.looks() > 0);
             agent.sees(Members.silent(2, FakeAgent.NOW));
             Await.until("it is told", () -> posted.size() == 2);
@@ -47,5 +54,20 @@ class NotifierTest {
         } finally {
             server.stop(0);
         }
+    }
+
+    @Test
+    void google_chat_gets_only_the_text_and_teams_gets_a_card() {
+        assertThat(bodyFor("https://chat.googleapis.com/v1/spaces/x")).hasToString("{\"text\":\"down\"}");
+        JsonNode teams = bodyFor("https://x.environment.api.powerplatform.com:443/x");
+        assertThat(teams.at("/attachments/0/content/type").asText()).isEqualTo("AdaptiveCard");
+        assertThat(teams.at("/attachments/0/content/body/0/text").asText()).isEqualTo("down");
+        assertThat(teams.at("/node").asText()).isEqualTo("n2");
+    }
+
+    /// Nothing is sent.
+    private static JsonNode bodyFor(String url) {
+        URI hook = URI.create(url);
+        return Json.tree(new Webhook(hook, WebhookFormat.of(hook)).body(new Notification("down", "node-silent", "n2")));
     }
 }

@@ -77,7 +77,7 @@ class InvitationPagesTest {
         ada.signIn("ada");
         Confirmations confirmations = house.auth.confirmations();
         TestRequest asks = ada.withCookies(TestRequest.get("/"));
-        Confirmation given = confirmations.give(asks).orElseThrow();
+        Confirmation given = confirmations.give(asks, false).orElseThrow();
         assertThat(confirmations.holds(asks, given.text())).isTrue();
         assertThat(confirmations.holds(asks, "")).isFalse();
         Visitor other = house.visitor();
@@ -85,9 +85,13 @@ class InvitationPagesTest {
         assertThat(confirmations.holds(other.withCookies(TestRequest.get("/")), given.text()))
                 .isFalse();
         assertThat(confirmations.holds(TestRequest.get("/"), given.text())).isFalse();
-        assertThat(confirmations.give(TestRequest.get("/"))).isEmpty();
+        assertThat(confirmations.give(TestRequest.get("/"), false)).isEmpty();
+        Confirmation longer = confirmations.give(asks, true).orElseThrow();
         house.clock.advance(Confirmations.LIFE);
         assertThat(confirmations.holds(asks, given.text())).isFalse();
+        assertThat(confirmations.holds(asks, longer.text())).isTrue();
+        house.clock.advance(Confirmations.TAB_LIFE.minus(Confirmations.LIFE));
+        assertThat(confirmations.holds(asks, longer.text())).isFalse();
     }
 
     @Test

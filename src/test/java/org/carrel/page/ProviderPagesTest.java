@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import org.carrel.api.ApiWords;
 import org.carrel.auth.RedirectProvider.Verdict;
 import org.carrel.http.Answer;
@@ -208,5 +209,29 @@ class ProviderPagesTest {
     void a_provider_that_nobody_named_is_no_page() {
         assertThat(visitor.send(TestRequest.get("/sign-in/other").navigation()).status())
                 .isEqualTo(404);
+    }
+
+    @Test
+    void the_pages_of_published_apps_get_a_confirmation() {
+        assertThat(text(comeBack(again("/published/1f-2e")))).contains("url=/published/1f-2e#confirmed=");
+        assertThat(text(comeBack(again("/published_ada/")))).doesNotContain("#confirmed=");
+    }
+
+    @Test
+    void a_sign_in_without_auth_time_confirms_only_with_the_setting_and_never_in_path_mode() throws IOException {
+        Verdict accepted = new Verdict.Unconfirmed(Optional.of((Verdict.Vouched) house.provider.verdict));
+        house.provider.verdict = new Verdict.Unconfirmed(Optional.empty());
+        assertThat(text(comeBack(again("/account")))).contains("set a confirmation password");
+        house.provider.verdict = accepted;
+        assertThat(text(comeBack(again("/account")))).contains("#confirmed=");
+        assertThat(text(visitor.visit("/account"))).contains("\"isolated\":true");
+
+        house.close();
+        house = new PageHouse(directory.resolve("path-mode"), Optional.empty());
+        visitor = house.visitor();
+        comeBack(begin("/"));
+        house.provider.verdict = accepted;
+        assertThat(comeBack(again("/account")).status()).isEqualTo(403);
+        assertThat(text(visitor.visit("/account"))).contains("\"isolated\":false");
     }
 }

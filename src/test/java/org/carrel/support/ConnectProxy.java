@@ -49,8 +49,9 @@ public final class ConnectProxy implements AutoCloseable {
                             .getBytes(StandardCharsets.US_ASCII));
             if (!connect) return;
             int colon = words[1].lastIndexOf(':');
-            try (Socket server =
-                    new Socket(words[1].substring(0, colon), Integer.parseInt(words[1].substring(colon + 1)))) {
+            // Not every resolver knows that these names are loopback addresses.
+            String host = words[1].substring(0, colon).replaceFirst(".*\\.localhost$", "localhost");
+            try (Socket server = new Socket(host, Integer.parseInt(words[1].substring(colon + 1)))) {
                 Thread there = Thread.ofVirtual().start(() -> pass(client, server));
                 pass(server, client);
                 there.join();

@@ -1,5 +1,8 @@
 package org.carrel.support;
 
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -20,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
+import javax.net.ssl.SSLContext;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
@@ -126,5 +130,12 @@ public record PemFiles(Path certificate, Path key) {
     private static String pem(String what, byte[] der) {
         return "-----BEGIN " + what + "-----\n"
                 + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der) + "\n-----END " + what + "-----\n";
+    }
+
+    public SSLContext serverContext() throws IOException {
+        return ((JdkSslContext) SslContextBuilder.forServer(certificate.toFile(), key.toFile())
+                        .sslProvider(SslProvider.JDK)
+                        .build())
+                .context();
     }
 }

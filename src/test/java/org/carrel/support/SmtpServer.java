@@ -61,7 +61,7 @@ public final class SmtpServer implements AutoCloseable {
                 case "EHLO" -> {
                     out.print("250-localhost\r\n");
                     if (canEncrypt) out.print("250-STARTTLS\r\n");
-                    if (!within.isEmpty()) out.print("250-AUTH PLAIN\r\n");
+                    if (!within.isEmpty()) out.print("250-AUTH PLAIN XOAUTH2\r\n");
                     out.print("250 8BITMIME\r\n");
                 }
                 case "STARTTLS" -> {

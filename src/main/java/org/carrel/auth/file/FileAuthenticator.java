@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.zip.CRC32;
+import org.carrel.auth.Account;
 import org.carrel.auth.Authenticator;
 import org.carrel.auth.file.UserLines.Entry;
 import org.carrel.domain.user.UserId;
@@ -27,6 +29,7 @@ public final class FileAuthenticator implements Authenticator {
 
     private final UsersFile usersFile;
     private final Function<UserId, Optional<Entry>> others;
+    private final Predicate<UserId> confirmsOnly;
     private final Semaphore turns = new Semaphore(AT_ONCE, true);
     private final byte[] salt = new byte[16];
     private Decoys decoys = new Decoys(new UserLines(Map.of(), List.of()), List.of());
@@ -35,7 +38,10 @@ public final class FileAuthenticator implements Authenticator {
 
     /// @param others whom the file doesn't name. They are asked here: a way of their own would take its time for them
     ///               alone, and so tell who exists.
-    public FileAuthenticator(UsersFile usersFile, Function<UserId, Optional<Entry>> others) {
+    /// @param confirmsOnly those of the others whose password is not valid for signing in
+    public FileAuthenticator(
+            UsersFile usersFile, Function<UserId, Optional<Entry>> others, Predicate<UserId> confirmsOnly) {
+        this.confirmsOnly = confirmsOnly;
         this.usersFile = usersFile;
         this.others = others;
         new SecureRandom().nextBytes(salt);
@@ -53,7 +59,9 @@ public final class FileAuthenticator implements Authenticator {
         PasswordHash hash = entry.map(Entry::hash).orElseGet(() -> decoy(credentials.name()));
         boolean holds = check(hash, credentials.password());
         if (entry.isEmpty()) return new Verdict.NotMine();
-        return holds ? new Verdict.Known(entry.get().account()) : new Verdict.Challenge("wrong password");
+        if (!holds) return new Verdict.Challenge("wrong password");
+        Account account = entry.get().account();
+        return confirmsOnly.test(account.user()) ? new Verdict.ConfirmsOnly(account) : new Verdict.Known(account);
     }
 
     private boolean check(PasswordHash hash, String password) throws InterruptedException {

@@ -118,6 +118,11 @@ public final class UserInvitations {
         };
     }
 
+    /// Whether accepting an invitation also signs this user in.
+    public boolean signsIn(UserId user) {
+        return !users.signsInByRedirect(user);
+    }
+
     private Outcome said(UserDesk.Outcome outcome) {
         return switch (outcome) {
             case UserDesk.Outcome.Done(var user) ->

@@ -6,12 +6,15 @@ import com.unboundid.ldap.sdk.Entry;
 import com.unboundid.ldap.sdk.Filter;
 import com.unboundid.ldap.sdk.LDAPConnection;
 import com.unboundid.ldap.sdk.LDAPException;
+import com.unboundid.ldap.sdk.RDN;
 import com.unboundid.ldap.sdk.ResultCode;
 import com.unboundid.ldap.sdk.SearchRequest;
 import com.unboundid.ldap.sdk.SearchResult;
 import com.unboundid.ldap.sdk.SearchResultEntry;
 import com.unboundid.ldap.sdk.SearchScope;
 import com.unboundid.ldap.sdk.controls.SimplePagedResultsControl;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -19,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /// The groups somebody is in, also by way of other groups. Each counts by its short name and by its full one.
@@ -26,8 +30,10 @@ final class Groups {
     private static final String MEMBER_OF = "memberOf";
     private static final String UID = "uid";
     private static final String PRIMARY = "gidNumber";
+    private static final String SID = "objectSid";
+    private static final String PRIMARY_RID = "primaryGroupID";
     /// of a person's entry
-    static final List<String> ATTRIBUTES = List.of(MEMBER_OF, UID, PRIMARY);
+    static final List<String> ATTRIBUTES = List.of(MEMBER_OF, UID, PRIMARY, SID, PRIMARY_RID);
 
     /// two names each, of which a provider may tell 10,000
     private static final int MOST = 5_000;
@@ -39,12 +45,10 @@ final class Groups {
     /// for all questions together, of which each may take as long as a server is waited for
     private static final Duration PATIENCE = Duration.ofSeconds(15);
 
-    /// source: MS-ADTS 3.1.1.3.4.4.3, LDAP_MATCHING_RULE_TRANSITIVE_EVAL
-    private static final String ALSO_BY_OTHERS = "1.2.840.113556.1.4.1941";
-
     private final LDAPConnection connection;
     private final DirectoryKind kind;
     private final DN below;
+    private final DN searchBase;
     private final InstantSource time;
     private final Instant deadline;
     private final Set<String> names = new HashSet<>();
@@ -54,6 +58,8 @@ final class Groups {
         this.connection = connection;
         this.kind = kind;
         this.below = below;
+        // In Active Directory, a chain of nested groups may lead through any part of the domain.
+        searchBase = kind == DirectoryKind.ACTIVE_DIRECTORY ? domainOf(below) : below;
         this.time = time;
         deadline = time.instant().plus(PATIENCE);
     }
@@ -63,18 +69,19 @@ final class Groups {
     static Set<String> of(Entry person, LDAPConnection connection, DirectoryKind kind, String below, InstantSource time)
             throws LDAPException {
         Groups groups = new Groups(connection, kind, new DN(below), time);
-        if (kind == DirectoryKind.ACTIVE_DIRECTORY) groups.byTheirRule(person);
-        else groups.climb(person);
+        groups.climb(person);
         return groups.names;
     }
 
-    private void byTheirRule(Entry person) throws LDAPException {
-        find(Filter.createANDFilter(
-                Filter.createEqualityFilter("objectClass", "group"),
-                Filter.createExtensibleMatchFilter("member", ALSO_BY_OTHERS, false, person.getDN())));
+    private static DN domainOf(DN entry) {
+        List<RDN> domain = Arrays.stream(entry.getRDNs())
+                .dropWhile(part -> !part.hasAttribute("dc"))
+                .toList();
+        return domain.isEmpty() ? entry : new DN(domain);
     }
 
-    /// Others answer that rule with nothing, and no error.
+    /// Searches level by level. Active Directory's matching rule for nested groups is too slow in large domains, and
+    /// its `tokenGroups` attribute leaves out distribution groups.
     private void climb(Entry person) throws LDAPException {
         List<DN> level = find(Filter.createORFilter(holding(person)));
         // some groups have no members written down: the directory finds out who is in them
@@ -95,8 +102,12 @@ final class Groups {
         }
     }
 
-    private static List<Filter> holding(Entry person) {
+    private List<Filter> holding(Entry person) {
         List<Filter> any = new ArrayList<>(holding(person.getDN()));
+        if (kind == DirectoryKind.ACTIVE_DIRECTORY) {
+            primaryGroupSid(person).ifPresent(sid -> any.add(Filter.createEqualityFilter(SID, sid)));
+            return any;
+        }
         for (String uid : values(person, UID)) any.add(Filter.createEqualityFilter("memberUid", uid));
         for (String primary : values(person, PRIMARY))
             any.add(Filter.createANDFilter(
@@ -105,7 +116,21 @@ final class Groups {
         return any;
     }
 
-    private static List<Filter> holding(String member) {
+    /// The primary group, usually Domain Users, does not list its members. Its SID is the user's SID with the last four
+    /// bytes replaced by `primaryGroupID`. Source: MS-DTYP 2.4.2.2.
+    private static Optional<byte[]> primaryGroupSid(Entry person) {
+        byte[] sid = person.getAttributeValueBytes(SID);
+        Integer group = person.getAttributeValueAsInteger(PRIMARY_RID);
+        if (sid == null || group == null || sid.length < Integer.BYTES) return Optional.empty();
+        return Optional.of(ByteBuffer.wrap(sid.clone())
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putInt(sid.length - Integer.BYTES, group)
+                .array());
+    }
+
+    private List<Filter> holding(String member) {
+        // An attribute without an index would make Active Directory scan the whole domain.
+        if (kind == DirectoryKind.ACTIVE_DIRECTORY) return List.of(Filter.createEqualityFilter("member", member));
         return List.of(
                 Filter.createEqualityFilter("member", member), Filter.createEqualityFilter("uniqueMember", member));
     }
@@ -114,7 +139,7 @@ final class Groups {
     private List<DN> find(Filter filter) throws LDAPException {
         List<DN> found = new ArrayList<>();
         String shortName = kind == DirectoryKind.ACTIVE_DIRECTORY ? kind.username() : "cn";
-        SearchRequest request = new SearchRequest(below, SearchScope.SUB, filter, shortName);
+        SearchRequest request = new SearchRequest(searchBase, SearchScope.SUB, filter, shortName);
         ASN1OctetString next = null;
         do {
             if (time.instant().isAfter(deadline))
@@ -133,6 +158,7 @@ final class Groups {
     private boolean take(DN group, String... shortNames) throws LDAPException {
         if (!seen.add(group)) return false;
         if (seen.size() > MOST) throw tooMany("more than " + MOST + " groups");
+        if (!group.isDescendantOf(below, true)) return true;
         names.add(group.toString());
         if (shortNames.length > 0) names.add(shortNames[0]);
         return true;

@@ -110,12 +110,13 @@ public final class LdapProvider implements PasswordProvider {
     private Optional<String> fault(LDAPConnection connection) throws LDAPException {
         DirectoryKind kind = DirectoryKind.of(connection);
         People people = new People(settings, kind, connection);
-        Optional<SearchResultEntry> somebody = people.anybody();
-        if (somebody.isEmpty())
+        Found somebody = people.anybody();
+        if (somebody instanceof Found.Several(var names)) return Optional.of(several(names));
+        if (!(somebody instanceof Found.One(var entry)))
             return Optional.of("no users were found under `base`; check `filter`, and"
                     + " check that the `bind` account has read permission");
         // who can't be told apart, or whose groups can't be read, can't sign in
-        claims(connection, people, kind, somebody.get());
+        claims(connection, people, kind, entry);
         return Optional.empty();
     }
 
@@ -140,7 +141,8 @@ public final class LdapProvider implements PasswordProvider {
     }
 
     private static String several(List<String> names) {
-        return "several LDAP entries have this user name: " + String.join(" and ", names);
+        return "several LDAP entries have this user name: " + String.join(" and ", names)
+                + "; set `base` or `filter` so that only one entry matches";
     }
 
     private String nobody() throws LDAPException {
@@ -150,16 +152,28 @@ public final class LdapProvider implements PasswordProvider {
     private Claims claims(LDAPConnection connection, People people, DirectoryKind kind, SearchResultEntry entry)
             throws LDAPException {
         return new Claims(
-                new Subject(id, EntryId.of(entry, people.id()).orElseThrow(() -> untold(entry, people.id()))),
+                new Subject(id, idOf(entry, people.ids())),
                 Optional.ofNullable(entry.getAttributeValue(people.username()))
-                        .orElseThrow(() -> untold(entry, people.username())),
+                        .orElseThrow(
+                                () -> unreadable(entry, people.username(), "set `username` to a different attribute")),
                 Optional.of(Groups.of(entry, connection, kind, settings.groupsFrom(), time)));
     }
 
-    private static LDAPException untold(SearchResultEntry entry, String attribute) {
+    private static String idOf(SearchResultEntry entry, List<String> attributes) throws LDAPException {
+        return attributes.stream()
+                .flatMap(attribute -> EntryId.of(entry, attribute).stream())
+                .findFirst()
+                .orElseThrow(() -> unreadable(
+                        entry,
+                        String.join(" or ", attributes),
+                        "set `id` to another permanent attribute (FreeIPA: `id: ipaUniqueID` with"
+                                + " `base: cn=accounts,…`; 389 Directory Server: `id: nsUniqueId`)"));
+    }
+
+    private static LDAPException unreadable(SearchResultEntry entry, String attribute, String advice) {
         return new LDAPException(
                 ResultCode.NO_SUCH_ATTRIBUTE,
                 entry.getDN() + " has no readable " + attribute + " attribute; give the `bind` account permission to"
-                        + " read it, or configure a different attribute");
+                        + " read it, or " + advice);
     }
 }

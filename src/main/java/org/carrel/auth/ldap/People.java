@@ -13,7 +13,6 @@ import com.unboundid.ldap.sdk.SearchScope;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import org.carrel.config.LdapSettings;
 import org.carrel.domain.user.Subject;
@@ -21,6 +20,9 @@ import org.carrel.domain.user.Subject;
 /// Finds people. What was typed is only ever a value in a filter, never a part of a filter's or a name's text.
 final class People {
     private static final int SECONDS = 5;
+    private static final int MAX_ENTRIES = 8;
+    /// FreeIPA shows every user a second time under this entry, for old clients.
+    private static final RDN COMPAT = new RDN("cn", "compat");
 
     private final LdapSettings settings;
     private final DirectoryKind kind;
@@ -61,12 +63,19 @@ final class People {
     }
 
     Found of(Subject subject) throws LDAPException {
-        return search(EntryId.filter(id(), subject.id()));
+        for (String attribute : ids()) {
+            Found found = search(EntryId.filter(attribute, subject.id()));
+            if (!(found instanceof Found.Nobody)) return found;
+        }
+        return new Found.Nobody();
     }
 
-    /// The first one whom the directory shows.
-    Optional<SearchResultEntry> anybody() throws LDAPException {
-        return entries(filter(Filter.createPresenceFilter(username()))).stream().findFirst();
+    /// Looks up the directory's first user by name, as a sign-in would.
+    Found anybody() throws LDAPException {
+        List<SearchResultEntry> some = entries(filter(Filter.createPresenceFilter(username())));
+        if (some.isEmpty()) return new Found.Nobody();
+        String name = some.getFirst().getAttributeValue(username());
+        return name == null ? new Found.One(some.getFirst()) : search(Filter.createEqualityFilter(username(), name));
     }
 
     /// attribute with people's names
@@ -74,9 +83,9 @@ final class People {
         return settings.username().orElse(kind.username());
     }
 
-    /// attribute that tells them apart for ever
-    String id() {
-        return settings.id().orElse(kind.id());
+    /// The first of these attributes that an entry has is its permanent ID.
+    List<String> ids() {
+        return settings.id().map(List::of).orElse(kind.ids());
     }
 
     /// `OTHER\ada` isn't `LAB\ada`, so the domain is looked up by its short name.
@@ -100,10 +109,7 @@ final class People {
     }
 
     private Found search(Filter who) throws LDAPException {
-        List<Filter> all = new ArrayList<>(List.of(person(), who));
-        if (settings.filter().isPresent())
-            all.add(Filter.create(settings.filter().get()));
-        List<SearchResultEntry> entries = entries(Filter.createANDFilter(all));
+        List<SearchResultEntry> entries = withoutCopies(entries(filter(who)));
         return switch (entries.size()) {
             case 0 -> new Found.Nobody();
             case 1 -> new Found.One(entries.getFirst());
@@ -112,25 +118,33 @@ final class People {
         };
     }
 
-    /// @return two at most; references to other servers aren't among them
+    private static List<SearchResultEntry> withoutCopies(List<SearchResultEntry> entries) throws LDAPException {
+        List<SearchResultEntry> originals = new ArrayList<>();
+        for (SearchResultEntry entry : entries)
+            if (!List.of(entry.getParsedDN().getRDNs()).contains(COMPAT)) originals.add(entry);
+        // A full result may have left out a second original.
+        return originals.isEmpty() || entries.size() == MAX_ENTRIES ? entries : originals;
+    }
+
+    /// @return at most `MAX_ENTRIES`; references to other servers aren't among them
     private List<SearchResultEntry> entries(Filter filter) throws LDAPException {
         List<String> wanted = new ArrayList<>(AccountState.ATTRIBUTES);
         wanted.addAll(Groups.ATTRIBUTES);
-        wanted.addAll(List.of(username(), id()));
+        wanted.add(username());
+        wanted.addAll(ids());
         try {
             return connection
                     .search(
                             settings.base(),
                             SearchScope.SUB,
                             DereferencePolicy.NEVER,
-                            2,
+                            MAX_ENTRIES,
                             SECONDS,
                             false,
                             filter,
                             wanted.toArray(String[]::new))
                     .getSearchEntries();
         } catch (LDAPSearchException failed) {
-            // there are more than two
             if (failed.getResultCode().equals(ResultCode.SIZE_LIMIT_EXCEEDED) && failed.getEntryCount() > 1)
                 return failed.getSearchEntries();
             throw failed;

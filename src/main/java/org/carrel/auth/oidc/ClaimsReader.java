@@ -1,71 +1,55 @@
 package org.carrel.auth.oidc;
 
-import java.util.Collection;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.config.OidcSettings;
 import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.Subject;
 
-/// Finds the name and the groups in what a provider tells of somebody.
-/// @param username name of the claim
-/// @param groups   where they are: names of fields, from the outside in
-record ClaimsReader(String username, List<String> groups) {
-    /// Entra ID's word for claims that it keeps back because they are too many
-    private static final String ELSEWHERE = "_claim_names";
-
-    static ClaimsReader of(OidcSettings settings) {
-        return new ClaimsReader(settings.username(), settings.groups());
+/// Finds a user's name and groups in the claims that the settings name.
+record ClaimsReader(OidcSettings settings) {
+    /// Whether a userinfo request is unnecessary.
+    boolean isComplete(UserClaims claims) {
+        return claims.text(settings.username()).isPresent()
+                && !lacksGroups(claims)
+                && claims.violating(settings.allow()).isEmpty()
+                // The userinfo response may reveal that the address in the ID token is unverified.
+                && (settings.allow().domains().isEmpty()
+                        || claims.text("email_verified").isPresent());
     }
 
-    /// Whether nothing more is to be asked for.
-    boolean isWhole(Map<String, Object> told) {
-        return told.get(username) instanceof String && (groups(told).isPresent() || areElsewhere(told));
+    boolean lacksGroups(UserClaims claims) {
+        return claims.values(settings.groups()).isEmpty() && !claims.isWithheld(settings.groups());
     }
 
-    /// @param told by all that the provider could be asked: groups that aren't there are none, but for those that it
-    /// says
-    ///             are elsewhere
-    /// @throws IllegalArgumentException when nobody can be known by it; the message is for administrators
-    Claims claims(Subject subject, Map<String, Object> told) {
-        if (!(told.get(username) instanceof String name) || name.isBlank())
-            throw new IllegalArgumentException("the identity provider did not send the claim `" + username
-                    + "`; add the claim at the provider, or set `username`"
-                    + " to one of the claims that the provider sent: " + told.keySet());
-        Optional<Set<String>> found = groups(told);
+    /// @throws IllegalArgumentException if there is no user name; the message is for administrators
+    Claims atSignIn(Subject subject, UserClaims claims) {
+        // Google, and Dex in front of LDAP, send no `preferred_username`.
+        boolean mayUseEmail = settings.username().equals(OidcSettings.DEFAULT_USERNAME);
+        String name = claims.text(settings.username())
+                .or(() -> claims.trustedEmail().filter(_ -> mayUseEmail))
+                .orElseThrow(() -> new IllegalArgumentException("the identity provider did not send the claim `"
+                        + settings.username() + "`; add the claim at the provider, or set `username`"
+                        + " to one of the claims that the provider sent: "
+                        + claims.all().keySet()));
+        return new Claims(subject, name, lacksGroups(claims) ? Optional.of(Set.of()) : groups(claims));
+    }
+
+    /// For an existing user, so no name is needed.
+    /// @param hasIdToken a refresh need not return one (OpenID Connect Core 1.0, section 12.2); missing groups are
+    ///                   then unknown rather than empty
+    Claims atRefresh(Subject subject, UserClaims claims, boolean hasIdToken) {
         return new Claims(
-                subject, name.strip(), found.isPresent() || areElsewhere(told) ? found : Optional.of(Set.of()));
+                subject, subject.id(), hasIdToken && lacksGroups(claims) ? Optional.of(Set.of()) : groups(claims));
     }
 
-    /// The same of somebody who is a user already, so that no name is needed.
-    /// @param byIdToken whether an ID token was among it. A refresh needn't bring one (OpenID Connect Core 1.0,
-    ///                  section 12.2), and groups that are missing without it aren't told, rather than none
-    Claims later(Subject subject, Map<String, Object> told, boolean byIdToken) {
-        Optional<Set<String>> found = groups(told);
-        return new Claims(
-                subject,
-                subject.id(),
-                found.isEmpty() && byIdToken && !areElsewhere(told) ? Optional.of(Set.of()) : found);
-    }
-
-    private boolean areElsewhere(Map<String, Object> told) {
-        return told.get(ELSEWHERE) instanceof Map<?, ?> names && names.containsKey(groups.getFirst());
-    }
-
-    private Optional<Set<String>> groups(Map<String, Object> told) {
-        Object at = told;
-        for (String field : groups) {
-            if (!(at instanceof Map<?, ?> fields) || !fields.containsKey(field)) return Optional.empty();
-            at = fields.get(field);
-        }
-        Collection<?> names =
-                at instanceof Collection<?> several ? several : at instanceof String one ? List.of(one) : List.of();
-        Set<String> groups = new HashSet<>();
-        for (Object name : names) if (name instanceof String group) addWithOuter(group, groups);
-        return Optional.of(groups);
+    private Optional<Set<String>> groups(UserClaims claims) {
+        return claims.values(settings.groups()).map(names -> {
+            Set<String> groups = new HashSet<>();
+            names.forEach(name -> addWithOuter(name, groups));
+            return groups;
+        });
     }
 
     /// Keycloak names the innermost group only, `/staff/stats`: its members are in `/staff` too.

@@ -18,7 +18,6 @@ import com.nimbusds.oauth2.sdk.token.RefreshToken;
 import com.nimbusds.openid.connect.sdk.AuthenticationRequest;
 import com.nimbusds.openid.connect.sdk.LogoutRequest;
 import com.nimbusds.openid.connect.sdk.Nonce;
-import com.nimbusds.openid.connect.sdk.OIDCScopeValue;
 import com.nimbusds.openid.connect.sdk.Prompt;
 import com.nimbusds.openid.connect.sdk.claims.LogoutTokenClaimsSet;
 import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
@@ -32,10 +31,10 @@ import java.time.InstantSource;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.auth.AccessToken;
 import org.carrel.auth.RedirectProvider;
 import org.carrel.auth.SignInAttempt;
@@ -45,9 +44,15 @@ import org.carrel.config.ProviderAddresses;
 import org.carrel.config.ProviderSettings;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.Subject;
+import org.carrel.outbound.OutboundHttp;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A provider of OpenID Connect: the code flow with PKCE, and the sign-out by the browser and by the provider itself.
 public final class OidcProvider implements RedirectProvider {
+    private static final Logger LOG = LoggerFactory.getLogger(OidcProvider.class);
+    /// Entra ID dates a new token five minutes back. The nonce ensures that a token is new.
+    private static final Duration MAX_TOKEN_AGE = Duration.ofMinutes(10);
     /// Clocks of servers differ; beyond this the user is told.
     private static final Duration SKEW = Duration.ofSeconds(60);
     private static final Duration UNTOLD = Duration.ofMinutes(5);
@@ -60,7 +65,8 @@ public final class OidcProvider implements RedirectProvider {
     private final ClientID client;
     private final Scope scopes;
     private final ClaimsReader reader;
-    private final boolean sessionTokens;
+    private final OidcSettings oidc;
+    private final Set<String> logged = ConcurrentHashMap.newKeySet();
     private final ProviderDiscovery discovery;
     private final TokenEndpoint tokens;
 
@@ -73,9 +79,9 @@ public final class OidcProvider implements RedirectProvider {
         issuer = new Issuer(oidc.issuer());
         client = new ClientID(oidc.clientId());
         scopes = new Scope(oidc.scopes().toArray(String[]::new));
-        reader = ClaimsReader.of(oidc);
-        sessionTokens = oidc.sessionTokens();
-        ProviderHttp http = new ProviderHttp();
+        reader = new ClaimsReader(oidc);
+        this.oidc = oidc;
+        ProviderHttp http = new ProviderHttp(new OutboundHttp(oidc.caFile()));
         discovery = new ProviderDiscovery(issuer, http, clock);
         tokens = new TokenEndpoint(client, oidc.secretFile(), http);
     }
@@ -122,7 +128,12 @@ public final class OidcProvider implements RedirectProvider {
                 .state(new State(attempt.state()))
                 .nonce(new Nonce(attempt.nonce()))
                 .codeChallenge(new CodeVerifier(attempt.verifier()), CodeChallengeMethod.S256);
-        if (attempt.anew()) request.prompt(Prompt.Type.LOGIN).maxAge(0);
+        oidc.parameters().forEach(request::customParameter);
+        if (attempt.anew()) {
+            request.maxAge(0);
+            // Google has no `login` prompt, and sends a refresh token only after `consent`.
+            if (!oidc.parameters().getOrDefault("prompt", "").contains("consent")) request.prompt(Prompt.Type.LOGIN);
+        }
         return request.build().toURI();
     }
 
@@ -173,27 +184,52 @@ public final class OidcProvider implements RedirectProvider {
         Instant ours = clock.instant();
         Instant theirs =
                 Optional.ofNullable(claims.getIssueTime()).map(Date::toInstant).orElse(ours);
-        // it was made a moment ago
-        if (Duration.between(theirs, ours).abs().compareTo(SKEW) > 0) return new Verdict.ClocksDiffer(theirs, ours);
+        if (clocksDiffer(claims, theirs, ours)) return new Verdict.ClocksDiffer(theirs, ours);
         validator(provider).validate(idToken, new Nonce(attempt.nonce()));
         // the SDK checks the audience only
         String asker = claims.getStringClaim("azp");
         if (asker != null && !asker.equals(client.getValue()))
             return new Verdict.Refused("the ID token was issued for a different client: " + asker);
-        if (attempt.anew()) {
-            Date asked = claims.getDateClaim("auth_time");
-            if (asked == null)
-                return new Verdict.Refused(
-                        "the ID token has no `auth_time` claim; enable this optional claim at the identity provider");
-            if (asked.toInstant().isBefore(attempt.began().minus(SKEW)))
-                return new Verdict.Refused("the identity provider did not re-authenticate the user");
-        }
-        Map<String, Object> all = all(provider, told, claims.getSubject(), claims.getClaims());
-        return new Verdict.Vouched(
-                reader.claims(new Subject(settings.id(), claims.getSubject()), all),
+        UserClaims all = all(provider, told, claims.getSubject(), claims.getClaims());
+        Optional<String> violating = all.violating(oidc.allow());
+        if (violating.isPresent()) return new Verdict.NotAllowed(notAllowed(violating.get()));
+        Verdict.Vouched vouched = new Verdict.Vouched(
+                reader.atSignIn(new Subject(settings.id(), claims.getSubject()), all),
                 Optional.ofNullable(claims.getStringClaim("sid")),
                 IdTokenHint.pack(idToken),
                 Optional.ofNullable(told.getRefreshToken()).map(RefreshToken::getValue));
+        logGapsOnce(all, vouched);
+        return attempt.anew() ? reauthenticated(attempt, claims, vouched) : vouched;
+    }
+
+    private static boolean clocksDiffer(JWTClaimsSet claims, Instant issued, Instant now) {
+        Date expires = claims.getExpirationTime();
+        boolean hasExpired = expires != null && expires.toInstant().isBefore(now.minus(SKEW));
+        return issued.isAfter(now.plus(SKEW)) || issued.isBefore(now.minus(hasExpired ? SKEW : MAX_TOKEN_AGE));
+    }
+
+    private Verdict reauthenticated(SignInAttempt attempt, JWTClaimsSet claims, Verdict.Vouched vouched)
+            throws java.text.ParseException {
+        Date time = claims.getDateClaim("auth_time");
+        if (time == null) return new Verdict.Unconfirmed(Optional.of(vouched).filter(_ -> oidc.confirmBySignIn()));
+        return time.toInstant().isBefore(attempt.began().minus(SKEW))
+                ? new Verdict.Refused("the identity provider did not re-authenticate the user, or its clock is behind")
+                : vouched;
+    }
+
+    private static String notAllowed(String claim) {
+        return "the claim `" + claim + "` is missing, unverified, or not listed in the `allow` setting";
+    }
+
+    private void logGapsOnce(UserClaims claims, Verdict.Vouched vouched) {
+        if (vouched.refreshToken().isEmpty() && logged.add("refresh token"))
+            LOG.warn("identity provider sent no refresh token, so disabled users cannot be detected provider={}", id());
+        if (!settings.groups().theirs().isEmpty() && reader.lacksGroups(claims) && logged.add("groups"))
+            LOG.warn(
+                    "identity provider sent no groups for a user; check `groups-from` provider={} expected={} received={}",
+                    id(),
+                    oidc.groups(),
+                    claims.all().keySet());
     }
 
     private IDTokenValidator validator(Read provider) {
@@ -203,12 +239,12 @@ public final class OidcProvider implements RedirectProvider {
     }
 
     /// @param inIdToken what needn't be asked for
-    private Map<String, Object> all(Read provider, OIDCTokens told, String subject, Map<String, Object> inIdToken)
+    private UserClaims all(Read provider, OIDCTokens told, String subject, Map<String, Object> inIdToken)
             throws IOException {
         Map<String, Object> all = new HashMap<>(inIdToken);
-        if (!reader.isWhole(all))
+        if (!reader.isComplete(new UserClaims(inIdToken)))
             tokens.userInfo(provider.metadata(), told.getAccessToken(), subject).forEach(all::putIfAbsent);
-        return all;
+        return new UserClaims(all);
     }
 
     @Override
@@ -226,15 +262,18 @@ public final class OidcProvider implements RedirectProvider {
                     throw new BadJOSEException("the ID token is for a different user");
             }
             RefreshToken next = told.getRefreshToken() == null ? token : told.getRefreshToken();
-            Map<String, Object> all = all(provider, told, subject.id(), claims);
+            UserClaims all = all(provider, told, subject.id(), claims);
+            // Without an ID token, a missing claim says nothing about the user.
+            boolean hasIdToken = !claims.isEmpty();
+            Optional<String> violating = all.violating(oidc.allow())
+                    .filter(claim -> hasIdToken || all.values(claim).isPresent());
+            if (violating.isPresent()) return new Status.Disabled(notAllowed(violating.get()));
             return new Status.Active(
-                    reader.later(subject, all, !claims.isEmpty()),
+                    reader.atRefresh(subject, all, hasIdToken),
                     Optional.of(next.getValue()),
-                    sessionTokens ? accessToken(told.getAccessToken()) : Optional.empty());
+                    oidc.sessionTokens() ? accessToken(told.getAccessToken()) : Optional.empty());
         } catch (TokenEndpoint.RefusedException refused) {
-            String why = String.valueOf(refused.getMessage());
-            if (!refused.isOver) return new Status.Unreachable(why);
-            return isOut(why) ? new Status.Disabled(why) : new Status.Unknown();
+            return RefreshErrors.statusOf(refused, oidc.isOffline());
         } catch (IOException
                 | BadJOSEException
                 | JOSEException
@@ -249,13 +288,6 @@ public final class OidcProvider implements RedirectProvider {
         // a provider that doesn't say how long it holds is asked again soon
         Duration life = given.getLifetime() > 0 ? Duration.ofSeconds(given.getLifetime()) : UNTOLD;
         return Optional.of(new AccessToken(given.getValue(), life));
-    }
-
-    /// A token for use offline ends with its user's account. Any other ends with the session there too, by time alone:
-    /// then only a provider that says so has disabled somebody, as Keycloak does by "User disabled".
-    private boolean isOut(String why) {
-        return scopes.contains(OIDCScopeValue.OFFLINE_ACCESS)
-                || why.toLowerCase(Locale.ROOT).contains("disabled");
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -68,12 +69,19 @@ final class ProviderDiscovery {
                 new OIDCProviderConfigurationRequest(issuer).toHTTPRequest().send(http);
         try {
             answer.ensureStatusCode(200);
+            if (String.valueOf(answer.getBodyAsJSONObject().get("issuer")).contains("{tenantid}"))
+                throw new IOException(issuer + " is shared by all Entra ID tenants; set `issuer` to your tenant's own"
+                        + " issuer, https://login.microsoftonline.com/TENANT-ID/v2.0");
             OIDCProviderMetadata metadata = OIDCProviderMetadata.parse(answer.getBodyAsJSONObject());
             if (!metadata.getIssuer().equals(issuer))
                 throw new IOException("the identity provider reports its issuer as " + metadata.getIssuer()
                         + "; if this is the correct provider, set `issuer` to exactly that value");
             if (metadata.getAuthorizationEndpointURI() == null || metadata.getTokenEndpointURI() == null)
                 throw new IOException(issuer + " has no authorization endpoint or no token endpoint");
+            List<JWSAlgorithm> offered = metadata.getIDTokenJWSAlgs();
+            if (offered != null && !offered.isEmpty() && offered.stream().noneMatch(ALGORITHMS::contains))
+                throw new IOException(issuer + " signs ID tokens only with " + offered
+                        + "; select an RSA or EC signing key at the identity provider");
             boolean sameKeys = known.filter(it -> it.metadata().getJWKSetURI().equals(metadata.getJWKSetURI()))
                     .isPresent();
             return new Read(metadata, sameKeys ? known.get().keys() : keys(metadata), now);

@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /// What is asked without the browser: tokens, and what they tell of their user.
@@ -44,21 +45,22 @@ final class TokenEndpoint {
     static final class RefusedException extends IOException {
         private static final long serialVersionUID = 1;
 
-        /// the grant isn't one any more: a code that was used, a session there that ended, a user who is disabled
-        final boolean isOver;
+        /// The OAuth error code, or `""` if the response had none.
+        final String code;
         /// whoever asks for whatever is refused: the id or the secret is wrong
         final boolean isOfClient;
 
         /// @param why the client can't prove who it is
         private RefusedException(String why) {
             super(why);
-            isOver = false;
+            code = "";
             isOfClient = true;
         }
 
         private RefusedException(ErrorObject error) {
-            super(error.getCode() + ": " + error.getDescription());
-            isOver = OAuth2Error.INVALID_GRANT.equals(error);
+            super(Objects.toString(error.getCode(), "status " + error.getHTTPStatusCode())
+                    + (error.getDescription() == null ? "" : ": " + error.getDescription()));
+            code = Objects.toString(error.getCode(), "");
             isOfClient = OAuth2Error.INVALID_CLIENT.equals(error) || OAuth2Error.UNAUTHORIZED_CLIENT.equals(error);
         }
     }
@@ -96,16 +98,19 @@ final class TokenEndpoint {
     }
 
     /// @param subject whose it must be
-    /// @return nothing when the provider has no such place
+    /// @return nothing if the provider has no userinfo endpoint, or if that endpoint does not accept the token
     Map<String, Object> userInfo(OIDCProviderMetadata provider, AccessToken access, String subject) throws IOException {
         if (provider.getUserInfoEndpointURI() == null) return Map.of();
         HTTPResponse answer = new UserInfoRequest(provider.getUserInfoEndpointURI(), access)
                 .toHTTPRequest()
                 .send(http);
+        // Entra ID's endpoint is part of Microsoft Graph, which refuses access tokens for other APIs.
+        if (answer.getStatusCode() == 401 || answer.getStatusCode() == 403) return Map.of();
         try {
             UserInfoResponse told = UserInfoResponse.parse(answer);
             if (!told.indicatesSuccess())
-                throw new RefusedException(told.toErrorResponse().getErrorObject());
+                throw new IOException(
+                        provider.getUserInfoEndpointURI() + " responded with status " + answer.getStatusCode());
             UserInfo info = told.toSuccessResponse().getUserInfo();
             if (info == null)
                 throw new IOException("signed userinfo responses are not supported; configure the"

@@ -42,6 +42,7 @@ final class SubjectChecks {
     private final Map<UserId, Instant> answered = new ConcurrentHashMap<>();
     private final Map<UserId, Instant> missed = new HashMap<>();
     private final Set<UserId> underWay = ConcurrentHashMap.newKeySet();
+    private final RefusalCounts refusals = new RefusalCounts();
     private volatile Optional<Silence> silence = Optional.empty();
 
     record Silence(Instant since, String why) {}
@@ -75,6 +76,7 @@ final class SubjectChecks {
                 .collect(Collectors.toMap(RegisteredUser::user, user -> user));
         answered.keySet().retainAll(all.keySet());
         missed.keySet().retainAll(all.keySet());
+        refusals.retain(all.keySet());
         Instant due = clock.instant().minus(EVERY);
         List<RegisteredUser> asked = new ArrayList<>(all.values());
         asked.removeIf(user -> answered.getOrDefault(user.user(), Instant.MIN).isAfter(due));
@@ -110,7 +112,8 @@ final class SubjectChecks {
             Optional<Subject> subject = user.flatMap(RegisteredUser::subject)
                     .filter(it -> it.provider().equals(provider));
             if (subject.isEmpty()) return Optional.empty();
-            Status status = lookup.find(subject.get(), user.get().provided().refreshToken());
+            Status status = refusals.interpret(
+                    name, lookup.find(subject.get(), user.get().provided().refreshToken()));
             if (take(user.get(), status)) answered.put(name, clock.instant());
             return Optional.of(status);
         } finally {
@@ -123,8 +126,9 @@ final class SubjectChecks {
         return switch (status) {
             case Status.Active(var claims, var refreshToken, var _) -> renew(user, claims, refreshToken);
             case Status.Disabled(var why) -> out(user, why);
+            case Status.SignInRequired(var why) -> out(user, Provided.SIGN_IN_REQUIRED + why);
             case Status.Unknown() -> true;
-            case Status.Unreachable _ -> false;
+            case Status.Unreachable _, Status.Refused _ -> false;
         };
     }
 

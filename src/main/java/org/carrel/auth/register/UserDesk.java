@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.carrel.auth.Account;
 import org.carrel.auth.UserDirectory;
 import org.carrel.auth.file.PasswordHash;
@@ -24,11 +26,24 @@ public final class UserDesk {
     private final UserDirectory file;
     private final NamesElsewhere elsewhere;
     private final Set<ProviderId> proxies;
+    private final Set<ProviderId> redirecting;
+
+    /// Without OpenID Connect providers.
+    public UserDesk(UserRegister register, UserDirectory file, NamesElsewhere elsewhere, Set<ProviderId> proxies) {
+        this(register, file, elsewhere, proxies, Set.of());
+    }
 
     /// @param file      whose users keep their names
     /// @param elsewhere asked before somebody new gets a name
     /// @param proxies   sign people in, and can't ask them again who they are
-    public UserDesk(UserRegister register, UserDirectory file, NamesElsewhere elsewhere, Set<ProviderId> proxies) {
+    /// @param redirecting the OpenID Connect providers, some of which cannot re-authenticate a user either
+    public UserDesk(
+            UserRegister register,
+            UserDirectory file,
+            NamesElsewhere elsewhere,
+            Set<ProviderId> proxies,
+            Set<ProviderId> redirecting) {
+        this.redirecting = Set.copyOf(redirecting);
         this.register = register;
         this.file = file;
         this.elsewhere = elsewhere;
@@ -109,15 +124,32 @@ public final class UserDesk {
         return change(name, it -> it.withGroups(groups, register.writer()));
     }
 
-    /// Whether this user may have a password of Carrel's own: to sign in, or, who comes by a proxy, to prove who they
-    /// are. Everybody else is asked by their provider.
+    /// Whether an administrator may give this user a password in Carrel. Users of LDAP and PAM already have one.
     public boolean mayHavePassword(RegisteredUser user) {
-        return user.subject().map(Subject::provider).map(proxies::contains).orElse(true);
+        return user.subject()
+                .map(Subject::provider)
+                .map(passwordProviders()::contains)
+                .orElse(true);
     }
 
-    /// Whose users may have one.
-    public Set<ProviderId> proxies() {
-        return proxies;
+    /// The providers whose users may have a password in Carrel.
+    public Set<ProviderId> passwordProviders() {
+        return Stream.concat(proxies.stream(), redirecting.stream()).collect(Collectors.toSet());
+    }
+
+    /// Whether a password must not sign this user in, because that would bypass the provider's rules (ADR 61).
+    public boolean signsInByRedirect(UserId name) {
+        return file.find(name).isEmpty()
+                && user(name)
+                        .flatMap(RegisteredUser::subject)
+                        .filter(it -> redirecting.contains(it.provider()))
+                        .isPresent();
+    }
+
+    /// Whether this user is sent to the provider to re-authenticate, rather than asked for a password.
+    public boolean confirmsByRedirect(UserId name) {
+        return signsInByRedirect(name)
+                && user(name).flatMap(it -> it.administered().passwordHash()).isEmpty();
     }
 
     /// Whoever is signed in by the old one must sign in anew.

@@ -18,6 +18,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.carrel.api.ServerAddress;
 import org.carrel.api.WebSocketKey;
+import org.carrel.outbound.WebProxy;
 
 /// A front behind a gateway, and how it is reached from here. Any thread.
 /// @param path  of the front

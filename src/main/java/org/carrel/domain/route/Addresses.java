@@ -137,6 +137,11 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
         return contentDomain.isPresent() && !isBareAddress(portalHost);
     }
 
+    /// Whether only Carrel's own scripts run on the portal's origin (ADR 61).
+    public boolean isPortalIsolated(String authority) {
+        return hasOwnOrigins(hostIn(authority)) && services.hosts().keySet().containsAll(services.trusted());
+    }
+
     public static String hostIn(String authority) {
         int colon = portColon(authority);
         return colon < 0 ? authority : authority.substring(0, colon);

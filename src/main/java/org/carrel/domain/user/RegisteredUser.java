@@ -56,6 +56,9 @@ public record RegisteredUser(
     /// @param legacyRevision orders this part among nodes of earlier versions; see `legacy.LegacyRights`
     public record Provided(
             Rights memberships, Right allowed, Latest<String> reason, Latest<String> sealedToken, long legacyRevision) {
+        /// Starts the `reason` of a user who only has to sign in again. Earlier versions see an ordinary suspension.
+        public static final String SIGN_IN_REQUIRED = "the user must sign in again: ";
+
         public static final Provided NOTHING = new Provided(Rights.NONE, Right.GIVEN, NO_TEXT, NO_TEXT, 0);
 
         public Provided {
@@ -207,6 +210,14 @@ public record RegisteredUser(
     /// Whether the user may sign in.
     public boolean isActive() {
         return administered.state() == State.ACTIVE && provided.out().isEmpty();
+    }
+
+    /// Whether the user is suspended only until the next sign-in at the provider.
+    public boolean mustSignInAgain() {
+        return administered.state() == State.ACTIVE
+                && provided.out()
+                        .filter(why -> why.startsWith(Provided.SIGN_IN_REQUIRED))
+                        .isPresent();
     }
 
     /// At most `GROUPS_MOST` groups: first those given in Carrel, then those of the provider.

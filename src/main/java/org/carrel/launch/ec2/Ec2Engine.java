@@ -27,6 +27,7 @@ import org.carrel.domain.pool.Rental;
 import org.carrel.domain.pool.RentedMachine;
 import org.carrel.domain.pool.SlotToken;
 import org.carrel.domain.user.UserId;
+import org.carrel.file.CaFile;
 import org.carrel.launch.MachineEngine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,6 +79,7 @@ public final class Ec2Engine implements MachineEngine {
         this.ec2Listing = new Ec2Listing(rental, time);
         Ec2ClientBuilder builder = Ec2Client.builder()
                 .httpClientBuilder(UrlConnectionHttpClient.builder()
+                        .tlsTrustManagersProvider(CaFile::ofMachine)
                         .connectionTimeout(Duration.ofSeconds(5))
                         .socketTimeout(PATIENCE))
                 .authSchemeProvider(this::signing)

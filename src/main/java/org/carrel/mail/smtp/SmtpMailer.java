@@ -75,6 +75,7 @@ public record SmtpMailer(MailSettings settings) implements Mailer {
         properties.setProperty("mail.smtp.port", Integer.toString(server.getPort()));
         properties.setProperty(
                 "mail.smtp.auth", Boolean.toString(settings.user().isPresent()));
+        if (settings.oauth().isPresent()) properties.setProperty("mail.smtp.auth.mechanisms", "XOAUTH2");
         properties.setProperty("mail.smtp.ssl.enable", Boolean.toString(tls));
         properties.put(
                 "mail.smtp.ssl.socketFactory",
@@ -91,7 +92,8 @@ public record SmtpMailer(MailSettings settings) implements Mailer {
     /// Read each time: it may have been changed.
     private String password() throws IOException {
         Optional<Path> file = settings.passwordFile();
-        return file.isEmpty() ? "" : Files.readString(file.get()).strip();
+        String secret = file.isEmpty() ? "" : Files.readString(file.get()).strip();
+        return settings.oauth().isPresent() ? MailToken.fetch(settings.oauth().get(), secret) : secret;
     }
 
     /// What the server said is in the last of them.

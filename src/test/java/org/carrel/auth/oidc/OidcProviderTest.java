@@ -29,6 +29,7 @@ import org.carrel.auth.RedirectProvider;
 import org.carrel.auth.RedirectProvider.Verdict;
 import org.carrel.auth.SignInAttempt;
 import org.carrel.auth.SubjectLookup.Status;
+import org.carrel.config.AllowRule;
 import org.carrel.config.OidcSettings;
 import org.carrel.config.ProviderSettings;
 import org.carrel.domain.user.GroupMapping;
@@ -65,7 +66,7 @@ class OidcProviderTest {
         there.close();
     }
 
-    private OidcProvider provider(String... groups) throws IOException {
+    private OidcProvider provider(String groups) throws IOException {
         Path secret = Files.writeString(directory.resolve("secret"), SECRET + "\n");
         OidcSettings oidc = new OidcSettings(
                 there.issuer(),
@@ -73,9 +74,13 @@ class OidcProviderTest {
                 Optional.of(secret),
                 List.of("openid", "profile"),
                 "preferred_username",
-                List.of(groups),
+                groups,
                 Optional.empty(),
-                true);
+                true,
+                Optional.empty(),
+                AllowRule.EVERYBODY,
+                Map.of(),
+                false);
         return new OidcProvider(
                 new ProviderSettings(UNI, "University", GroupMapping.NONE, oidc), oidc, PORTAL, InstantSource.system());
     }
@@ -265,7 +270,7 @@ class OidcProviderTest {
 
     @Test
     void groups_may_lie_deeper() throws IOException {
-        provider = provider("resource_access", "carrel", "roles");
+        provider = provider("resource_access.carrel.roles");
         there.maker = claims ->
                 there.signed(claims.claim("resource_access", Map.of("carrel", Map.of("roles", List.of("stats"))))
                         .build());
@@ -290,10 +295,7 @@ class OidcProviderTest {
         URI page = provider.begin(attempt);
         assertThat(page.getRawQuery()).contains("prompt=login");
         Instant yesterday = Instant.now().minus(Duration.ofDays(1));
-        assertThat(provider.finish(attempt, there.signIn(page)))
-                .isInstanceOfSatisfying(
-                        Verdict.Refused.class,
-                        refused -> assertThat(refused.why()).contains("`auth_time`"));
+        assertThat(provider.finish(attempt, there.signIn(page))).isEqualTo(new Verdict.Unconfirmed(Optional.empty()));
         there.maker = claims -> there.signed(
                 claims.claim("auth_time", yesterday.getEpochSecond()).build());
         assertThat(provider.finish(attempt, there.signIn(page))).isInstanceOf(Verdict.Refused.class);
@@ -419,5 +421,22 @@ class OidcProviderTest {
                 .issueTime(new Date())
                 .expirationTime(Date.from(Instant.now().plusSeconds(60)))
                 .claim("events", Map.of("http://schemas.openid.net/event/backchannel-logout", Map.of()));
+    }
+
+    @Test
+    void a_token_that_is_very_old_or_expired_on_arrival_points_to_the_clocks() throws IOException {
+        there.maker = claims -> there.signed(
+                claims.issueTime(Date.from(Instant.now().minusSeconds(660))).build());
+        assertThat(signIn()).isInstanceOf(Verdict.ClocksDiffer.class);
+        there.maker = claims -> there.signed(issued(claims, Duration.ofMinutes(-5)));
+        assertThat(signIn()).isInstanceOf(Verdict.ClocksDiffer.class);
+    }
+
+    @Test
+    void an_issuer_for_all_tenants_and_a_missing_signing_key_are_explained() {
+        there.metadata.put("id_token_signing_alg_values_supported", List.of("HS256"));
+        assertThat(provider.faults()).singleElement().asString().contains("select an RSA or EC signing key");
+        there.metadata.put("issuer", there.issuer() + "/{tenantid}/v2.0");
+        assertThat(provider.faults()).singleElement().asString().contains("your tenant's own issuer");
     }
 }

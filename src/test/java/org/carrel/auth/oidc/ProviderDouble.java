@@ -30,7 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.api.Json;
 
 /// A provider of OpenID Connect that does as a test says, lies included.
-final class ProviderDouble implements AutoCloseable {
+public final class ProviderDouble implements AutoCloseable {
     static final String CLIENT = "carrel";
 
     /// Makes the ID token of its claims.
@@ -39,10 +39,14 @@ final class ProviderDouble implements AutoCloseable {
     }
 
     private final HttpServer server;
+    private final Vendor vendor;
     private final Map<String, Map<String, String>> codes = new ConcurrentHashMap<>();
     volatile ECKey key = newKey();
     volatile Maker maker = claims -> signed(claims.build());
     volatile Map<String, Object> userInfo = Map.of("sub", "4711");
+    volatile int userInfoStatus = 200;
+    volatile int refusalStatus = 400;
+    volatile String refusalCode = "invalid_grant";
     volatile boolean knowsClient = true;
     /// why it refuses a refresh
     volatile String refusal = "";
@@ -52,11 +56,16 @@ final class ProviderDouble implements AutoCloseable {
     final Map<String, Object> metadata = new ConcurrentHashMap<>();
 
     ProviderDouble() throws IOException {
+        this(Vendor.MINIMAL);
+    }
+
+    public ProviderDouble(Vendor vendor) throws IOException {
+        this.vendor = vendor;
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/.well-known/openid-configuration", it -> answer(it, 200, document()));
         server.createContext("/keys", it -> answer(it, 200, new JWKSet(key.toPublicJWK()).toJSONObject()));
         server.createContext("/token", this::tokens);
-        server.createContext("/userinfo", it -> answer(it, 200, userInfo));
+        server.createContext("/userinfo", it -> answer(it, userInfoStatus, userInfo));
         server.start();
     }
 
@@ -70,18 +79,22 @@ final class ProviderDouble implements AutoCloseable {
         }
     }
 
-    URI issuer() {
+    public URI issuer() {
+        return vendor == Vendor.AUTH0 ? origin().resolve("/") : origin();
+    }
+
+    private URI origin() {
         return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     }
 
     private Map<String, Object> document() {
         Map<String, Object> document = new HashMap<>();
         document.put("issuer", issuer().toString());
-        document.put("authorization_endpoint", issuer() + "/authorize");
-        document.put("token_endpoint", issuer() + "/token");
-        document.put("userinfo_endpoint", issuer() + "/userinfo");
-        document.put("end_session_endpoint", issuer() + "/out");
-        document.put("jwks_uri", issuer() + "/keys");
+        document.put("authorization_endpoint", origin() + "/authorize");
+        document.put("token_endpoint", origin() + "/token");
+        document.put("userinfo_endpoint", origin() + "/userinfo");
+        if (vendor != Vendor.GOOGLE) document.put("end_session_endpoint", origin() + "/out");
+        document.put("jwks_uri", origin() + "/keys");
         document.put("subject_types_supported", new String[] {"public"});
         document.put("response_types_supported", new String[] {"code"});
         document.putAll(metadata);
@@ -90,8 +103,9 @@ final class ProviderDouble implements AutoCloseable {
 
     /// The user signs in on the page to which the browser was led.
     /// @return with what the browser comes back
-    Map<String, String> signIn(URI page) {
+    public Map<String, String> signIn(URI page) {
         Map<String, String> asked = parameters(page.getRawQuery());
+        if (vendor.rejects(asked)) return Map.of("state", asked.get("state"), "error", "invalid_scope");
         String code = UUID.randomUUID().toString();
         codes.put(code, asked);
         Map<String, String> back = new HashMap<>();
@@ -129,17 +143,12 @@ final class ProviderDouble implements AutoCloseable {
                 .claim("preferred_username", "Ada")
                 .issueTime(Date.from(now))
                 .expirationTime(Date.from(now.plusSeconds(300)));
+        vendor.adapt(claims, begun);
+        Map<String, String> tokens = new HashMap<>(Map.of("access_token", "opaque", "token_type", "Bearer"));
+        if (vendor.sendsRefreshToken(begun)) tokens.put("refresh_token", "r1");
         try {
-            answer(
-                    exchange,
-                    200,
-                    Map.of(
-                            "access_token",
-                            "opaque",
-                            "token_type",
-                            "Bearer",
-                            "id_token",
-                            maker.token(claims).serialize()));
+            tokens.put("id_token", maker.token(claims).serialize());
+            answer(exchange, 200, tokens);
         } catch (JOSEException e) {
             throw new IOException(e);
         }
@@ -147,7 +156,7 @@ final class ProviderDouble implements AutoCloseable {
 
     private void refresh(HttpExchange exchange) throws IOException {
         if (!refusal.isEmpty()) {
-            answer(exchange, 400, Map.of("error", "invalid_grant", "error_description", refusal));
+            answer(exchange, refusalStatus, Map.of("error", refusalCode, "error_description", refusal));
             return;
         }
         Map<String, Object> told =

@@ -147,4 +147,37 @@ class SubjectChecksTest {
         roundAfter(Duration.ofDays(3));
         assertThat(register.find(ADA)).isPresent();
     }
+
+    @Test
+    void an_expired_refresh_token_suspends_the_user_only_until_the_next_sign_in() throws Exception {
+        answer = new Status.SignInRequired("expired");
+        roundAfter(Duration.ZERO);
+        assertThat(register.find(ADA)).isEmpty();
+        assertThat(register.user(ADA).orElseThrow().mustSignInAgain()).isTrue();
+        enrolments.enrol(claims("stats"));
+        assertThat(register.find(ADA)).isPresent();
+    }
+
+    @Test
+    void repeated_refusals_count_against_the_user() throws Exception {
+        answer = new Status.Refused("invalid_request");
+        for (int round = 0; round < RefusalCounts.MAX_REFUSALS; round++) {
+            assertThat(register.find(ADA)).isPresent();
+            roundAfter(Duration.ofMinutes(1));
+        }
+        assertThat(register.find(ADA)).isEmpty();
+        assertThat(checks.silence()).isEmpty();
+    }
+
+    @Test
+    void refusals_for_several_users_are_an_outage_until_the_provider_confirms_somebody() {
+        RefusalCounts counts = new RefusalCounts();
+        Status refused = new Status.Refused("invalid_request");
+        UserId ben = new UserId("ben");
+        counts.interpret(ben, refused);
+        for (int round = 0; round < RefusalCounts.MAX_REFUSALS; round++)
+            assertThat(counts.interpret(ADA, refused)).isInstanceOf(Status.Unreachable.class);
+        counts.interpret(ben, active("stats"));
+        assertThat(counts.interpret(ADA, refused)).isInstanceOf(Status.SignInRequired.class);
+    }
 }

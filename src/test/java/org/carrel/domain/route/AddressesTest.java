@@ -3,6 +3,7 @@ package org.carrel.domain.route;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.app.App;
@@ -170,5 +171,15 @@ class AddressesTest {
 
     private static Destination at(Addresses addresses, String host, String path) {
         return addresses.locate(host, host + ":8080", path, "");
+    }
+
+    @Test
+    void the_portal_is_isolated_only_if_no_app_can_run_on_its_origin() {
+        Addresses own = new Addresses(Set.of("lab.example", "127.0.0.1"), Optional.of("content.example"));
+        assertThat(own.isPortalIsolated("lab.example:8443")).isTrue();
+        assertThat(own.isPortalIsolated("127.0.0.1:8443")).isFalse();
+        assertThat(own.with(new ServiceAddresses(Map.of(), Map.of(), Set.of(new AppId("trusted"))))
+                        .isPortalIsolated("lab.example"))
+                .isFalse();
     }
 }

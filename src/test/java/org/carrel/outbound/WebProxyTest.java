@@ -1,4 +1,4 @@
-package org.carrel.cli.tunnel;
+package org.carrel.outbound;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package org.carrel.cli.tunnel;
+package org.carrel.outbound;
 
 import java.net.URI;
 import java.net.URISyntaxException;

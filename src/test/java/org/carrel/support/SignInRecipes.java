@@ -1,0 +1,37 @@
+package org.carrel.support;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.carrel.config.Configuration;
+import org.carrel.config.ProviderSettings;
+import org.carrel.server.KindRegistry;
+
+/// Reads a provider's settings from its recipe in the guide, so that tests run what administrators copy.
+public final class SignInRecipes {
+    private SignInRecipes() {}
+
+    /// @param name    of the provider in the recipe
+    /// @param changes must point the recipe at a server of the test
+    public static ProviderSettings read(String name, Path directory, UnaryOperator<String> changes) throws IOException {
+        Matcher recipe = Pattern.compile("(?m)^    " + name + ":\n(      .*\n)+")
+                .matcher(Files.readString(Path.of("docs/guide/sign-in-recipes.md")));
+        assertThat(recipe.find()).as("a recipe for " + name).isTrue();
+        Files.writeString(directory.resolve(name + ".secret"), "secret");
+        Path file = Files.writeString(
+                directory.resolve("carrel.yaml"), "sign-in:\n  providers:\n" + changes.apply(recipe.group()));
+        return switch (Configuration.here(Optional.of(file), Map.of(), new KindRegistry(false).traits())
+                .load()) {
+            case Configuration.Loaded.Usable usable ->
+                usable.settings().providers().getFirst();
+            case Configuration.Loaded.Unusable(var report) -> throw new AssertionError(report.pretty());
+        };
+    }
+}
