@@ -29,6 +29,8 @@ public final class Main {
     static void main(String[] args) throws IOException {
         // else its first buffer starts up the flight recorder's classes, while the first request waits
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
+        // Java reads this once. By default, it does not send a proxy's password when it opens a tunnel.
+        System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
         Optional<RootAhead> ahead = args.length > 0 && args[0].equals("up") ? RootAhead.begin() : Optional.empty();
         System.exit(CarrelCommand.execute(
                 CommandEnvironment.ofThisProcess(UpgradeCommand::localSockets), starting(ahead), args));

@@ -29,11 +29,6 @@ public final class OutboundHttp {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d+){3}|\\[::1\\]");
 
-    static {
-        // By default, Java does not send a proxy's password when it opens a tunnel.
-        System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
-    }
-
     private final Optional<Path> caFile;
     private final Map<String, String> environment;
 
@@ -88,6 +83,7 @@ public final class OutboundHttp {
         }
     }
 
+    /// For HTTPS, this needs the system property that `Main` sets.
     private static HttpRequest authorized(HttpRequest request, Optional<WebProxy> proxy) {
         return proxy.flatMap(WebProxy::authorization)
                 .map(value -> HttpRequest.newBuilder(request, (_, _) -> true)

@@ -27,7 +27,6 @@ import org.carrel.domain.pool.Rental;
 import org.carrel.domain.pool.RentedMachine;
 import org.carrel.domain.pool.SlotToken;
 import org.carrel.domain.user.UserId;
-import org.carrel.file.CaFile;
 import org.carrel.launch.MachineEngine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +34,6 @@ import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.http.auth.spi.scheme.AuthSchemeOption;
 import software.amazon.awssdk.http.auth.spi.signer.HttpSigner;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.Ec2ClientBuilder;
@@ -77,9 +75,10 @@ public final class Ec2Engine implements MachineEngine {
     public Ec2Engine(Rental rental, InstantSource time) {
         this.rental = rental;
         this.ec2Listing = new Ec2Listing(rental, time);
+        AwsHttpService.install();
         Ec2ClientBuilder builder = Ec2Client.builder()
-                .httpClientBuilder(UrlConnectionHttpClient.builder()
-                        .tlsTrustManagersProvider(CaFile::ofMachine)
+                .httpClientBuilder(new AwsHttpService()
+                        .createHttpClientBuilder()
                         .connectionTimeout(Duration.ofSeconds(5))
                         .socketTimeout(PATIENCE))
                 .authSchemeProvider(this::signing)
