@@ -244,6 +244,7 @@ final class SessionStream extends ChannelInboundHandlerAdapter {
         mine.writeAndFlush(words);
         StreamBytes.allowHalfClosure(mine);
         StreamBytes.allowHalfClosure(workload);
+        EarlyResponse.allowOn(workload);
         if (early != null) waiting.addFirst(early);
         early = null;
         mine.pipeline().addLast(new Splice(workload));

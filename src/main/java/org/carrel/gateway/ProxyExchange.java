@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.carrel.auth.AuthCookies;
 import org.carrel.domain.user.Visitor;
+import org.carrel.door.EarlyResponse;
 import org.carrel.door.Refused;
 import org.carrel.gateway.http1.BadMessageException;
 import org.carrel.gateway.http1.KnownField;
@@ -159,6 +160,7 @@ final class ProxyExchange implements Exchange, UpstreamLine.Waiter, UpstreamDial
 
     @Override
     public void connected(UpstreamConnection fresh) {
+        if (asked.hasBody()) EarlyResponse.allowOn(fresh.channel());
         send(fresh, client.request());
         client.resume();
     }

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.carrel.domain.kind.ProxyRules;
@@ -376,6 +377,33 @@ class CarryTest {
             assertThat(reply.status()).isEqualTo(413);
             assertThat(reply.header("Connection")).contains("close");
             assertThat(client.readToEnd()).isEmpty();
+        }
+    }
+
+    @Test
+    void an_app_that_rejects_an_upload_and_closes_its_socket_gets_its_response_through(@TempDir Path sockets)
+            throws Exception {
+        Backend.Script rejecting = (request, in, out) -> {
+            in.readNBytes(100_000);
+            out.write("HTTP/1.1 413 Too Large\r\nContent-Length: 3\r\n\r\nno\n".getBytes(ISO_8859_1));
+            out.flush();
+            return false;
+        };
+        byte[] body = new byte[5_000_000];
+        try (Backend backend = new Backend(rejecting).leavingBodies()) {
+            for (Endpoint endpoint : List.of(backend.endpoint(), backend.alsoOn(sockets.resolve("app"))))
+                try (Stage stage = new Stage().with(ADAS, "ada", endpoint, ProxyRules.PLAIN, List.of())) {
+                    // The response races with the next write to the app.
+                    for (int i = 0; i < 10; i++)
+                        try (var uploads = Executors.newVirtualThreadPerTaskExecutor();
+                                RawClient client = stage.client()) {
+                            client.send(post(stage, "Content-Length: " + body.length + "\r\n", ""));
+                            uploads.submit(() -> client.send(body));
+                            assertThat(client.reply().status())
+                                    .as("%s", endpoint)
+                                    .isEqualTo(413);
+                        }
+                }
         }
     }
 

@@ -33,6 +33,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -552,6 +553,43 @@ class Http2Test {
         get("/held");
         get("/held");
         assertThat(get("/held").status()).isEqualTo(503);
+    }
+
+    @Test
+    void a_rejected_upload_may_continue_briefly_and_is_then_reset() throws Exception {
+        connect();
+        Stream upload = client.open(false, to(stage.origin(ADAS), "POST", "/echo"));
+        assertThat(upload.status()).isEqualTo(401);
+        client.sync();
+        assertThat(upload.window()).isGreaterThan(1_000_000);
+        assertThat(upload.send(new byte[1_000_000], false).reset()).isEqualTo(NO_ERROR);
+        assertThat(get("/next").status()).isEqualTo(200);
+    }
+
+    @Test
+    @Tag("real")
+    void curl_shows_the_response_to_a_rejected_upload(@TempDir Path directory) throws Exception {
+        open(Limits.DEFAULT);
+        Path body = Files.write(directory.resolve("body"), new byte[1_000_000]);
+        Process curl = new ProcessBuilder(
+                        "curl",
+                        "-sSk",
+                        "--noproxy",
+                        "*",
+                        "-m",
+                        "60",
+                        "-o",
+                        "/dev/null",
+                        "-w",
+                        "HTTP/%{http_version} %{http_code}",
+                        "-H",
+                        "Host: " + stage.origin(ADAS),
+                        "--data-binary",
+                        "@" + body,
+                        "https://127.0.0.1:" + stage.gateway().address().getPort())
+                .redirectErrorStream(true)
+                .start();
+        assertThat(curl.getInputStream()).hasContent("HTTP/2 401");
     }
 
     @Test

@@ -62,6 +62,7 @@ public final class ServerConnection {
     private final Owner owner;
     private final RequestFields fields;
     private final FrameCutter cutter;
+    private final UnreadUploads unreadUploads;
     private final Table table = new Table();
     private final Frames frames = new Frames();
     private final IntObjectMap<ServerStream> streams = new IntObjectHashMap<>();
@@ -82,6 +83,7 @@ public final class ServerConnection {
         this.cutter = new FrameCutter(fields.decoder());
         this.out = new FrameWriter(channel, owner::wantsFlush);
         this.turns = new SendTurns(channel, owner::wantsFlush);
+        this.unreadUploads = new UnreadUploads(out, stream -> table.sendReset(stream, NO_ERROR));
         out.settings(STREAMS, fields.mostListBytes());
         out.windowUpdate(0, RECEIVE_WINDOW - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
     }
@@ -100,6 +102,7 @@ public final class ServerConnection {
 
     public void timePassed(long nanos) {
         waste = (int) Math.max(0, waste - nanos / NANOS_PER_WASTE);
+        unreadUploads.timePassed(nanos);
     }
 
     /// The client is to open no more streams. Those that are on their way are still taken.
@@ -190,6 +193,12 @@ public final class ServerConnection {
             out.reset(stream, why);
         }
 
+        @Override
+        public void discardUpload(int stream) {
+            lastReset = Math.max(lastReset, stream);
+            unreadUploads.add(stream);
+        }
+
         /// Counts like a reset that the client sent.
         @Override
         public void provoked(ServerStream stream, Http2Error why) {
@@ -256,6 +265,7 @@ public final class ServerConnection {
             if (!data.isReadable() && !last) waste++;
             if (streams.get(id) instanceof ServerStream stream) stream.received(data, counted, last);
             else if (id > lastReset) table.sendReset(id, STREAM_CLOSED);
+            else if (last) unreadUploads.remove(id);
             requireCalm();
             return counted;
         }
@@ -263,6 +273,7 @@ public final class ServerConnection {
         @Override
         public void onRstStreamRead(ChannelHandlerContext at, int id, long why) throws Http2Exception {
             requireOpened(id);
+            unreadUploads.remove(id);
             if (!(streams.get(id) instanceof ServerStream stream)) return;
             stream.close(false);
             wasted();

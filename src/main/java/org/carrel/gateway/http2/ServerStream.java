@@ -31,6 +31,9 @@ public final class ServerStream implements SendTurns.Sender {
     interface Table {
         void sendReset(int stream, Http2Error why);
 
+        /// The response is complete, so the rest of the request is not needed.
+        void discardUpload(int stream);
+
         /// Resets it for what its client did.
         void provoked(ServerStream stream, Http2Error why);
 
@@ -209,9 +212,8 @@ public final class ServerStream implements SendTurns.Sender {
         return stuck;
     }
 
-    /// The rest of a request that has its answer isn't needed. Source: RFC 9113 8.1
     private void sentAll() {
-        if (!requestEnded) table.sendReset(id, Http2Error.NO_ERROR);
+        if (!requestEnded) table.discardUpload(id);
         close(true);
     }
 
