@@ -36,7 +36,7 @@ public final class PoolEnv {
             "ARENA_POOL_SERVICE_KEY",
                     "is replaced by tokens; create a token for each client"
                             + " with: carrel token --scope pool --expires 365d",
-            "PROXY_KEY", "is not needed, because Carrel also acts as the proxy",
+            "PROXY_KEY", "is not needed, because Carrel is the proxy and sends its own URL to clients",
             "SERVICE_URL",
                     "is not needed, because Carrel also acts as the proxy;"
                             + " clients send their commands to the path /pool on Carrel",

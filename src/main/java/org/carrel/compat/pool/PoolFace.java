@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.carrel.api.Json;
 import org.carrel.domain.access.AccessRule;
@@ -37,6 +38,7 @@ public final class PoolFace implements RoutedHandler {
     public static final String PATH = "/pool";
     private static final Logger log = LoggerFactory.getLogger(PoolFace.class);
     private static final String RSTUDIO = "RStudio";
+    private static final String PROXY_URL = "rStudioProxyUrl";
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final Duration LOOK = Duration.ofMillis(100);
 
@@ -72,6 +74,11 @@ public final class PoolFace implements RoutedHandler {
         /// a number counts as its text
         Optional<String> text(String name) {
             return Optional.of(payload.path(name).asText("")).filter(text -> !text.isEmpty());
+        }
+
+        /// Clients append `<instanceId>_<userId>` to this URL, so it ends with a slash.
+        String proxyUrl() {
+            return request.head().scheme() + "://" + request.head().authority() + "/";
         }
 
         Optional<UserId> user() throws Refused {
@@ -127,9 +134,12 @@ public final class PoolFace implements RoutedHandler {
                                             () -> new Refused(
                                                     400,
                                                     "purpose: is required; specify the name of a pool or the value of its `purpose` setting")));
+                case "CHECK_INSTANCES" -> machineOfUser(asked);
                 case "GET_STATUS" -> status(asked);
                 case "DELETE" -> delete(asked);
-                default -> throw new Refused(400, "command: must be REQUEST_RSTUDIO, REQUEST, GET_STATUS or DELETE");
+                default ->
+                    throw new Refused(
+                            400, "command: must be REQUEST_RSTUDIO, REQUEST, CHECK_INSTANCES, GET_STATUS or DELETE");
             };
         } catch (IOException silent) {
             log.warn(
@@ -149,11 +159,7 @@ public final class PoolFace implements RoutedHandler {
     private Map<String, Object> want(Asked asked, String purpose) throws IOException, InterruptedException, Refused {
         UserId user = asked.user().orElseThrow(() -> new Refused(403, "userId: is required"));
         Heard heard = pools.all();
-        String pool = heard.pools().stream()
-                .filter(it -> it.purpose().equalsIgnoreCase(purpose))
-                .findFirst()
-                .map(it -> it.rules().name())
-                .orElseGet(() -> purpose.toLowerCase(Locale.ROOT));
+        String pool = poolFor(purpose, heard);
         Wanted wanted;
         try {
             wanted = pools.want(pool, user);
@@ -176,8 +182,33 @@ public final class PoolFace implements RoutedHandler {
                 .with("machine", machine.orElse("none"))
                 .asked(asked.request().head()));
         // the words by which older clients know it
-        return machine.<Map<String, Object>>map(id -> Map.of("instanceId", id))
+        return machine.<Map<String, Object>>map(
+                        id -> new TreeMap<>(Map.of("instanceId", id, PROXY_URL, asked.proxyUrl())))
                 .orElseGet(() -> Map.of("error", "There are not free " + purpose + " servers, try later."));
+    }
+
+    private static String poolFor(String purpose, Heard heard) {
+        return heard.pools().stream()
+                .filter(it -> it.purpose().equalsIgnoreCase(purpose))
+                .findFirst()
+                .map(it -> it.rules().name())
+                .orElseGet(() -> purpose.toLowerCase(Locale.ROOT));
+    }
+
+    private Map<String, Object> machineOfUser(Asked asked) throws IOException, InterruptedException, Refused {
+        UserId user = asked.user().orElseThrow(() -> new Refused(403, "userId: is required"));
+        Heard heard = pools.all();
+        String pool = poolFor(RSTUDIO, heard);
+        Optional<Known> found = machines(heard)
+                .filter(known -> known.pool().rules().name().equals(pool))
+                .filter(known -> known.user().equals(Optional.of(user)))
+                .findFirst();
+        // Arena terminates a machine that it believes to be new when its user cancels, so "none" must be certain.
+        boolean listed = heard.pools().stream().anyMatch(it -> it.rules().name().equals(pool) && it.isListed());
+        if (found.isEmpty() && !listed && heard.gap().isPresent()) throw notNow(heard);
+        Map<String, Object> response = new TreeMap<>(Map.of(PROXY_URL, asked.proxyUrl()));
+        found.ifPresent(known -> response.put("instance", instance(known)));
+        return response;
     }
 
     private Map<String, Object> status(Asked asked) throws IOException, InterruptedException, Refused {

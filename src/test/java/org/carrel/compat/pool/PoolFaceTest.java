@@ -34,17 +34,31 @@ class PoolFaceTest {
 
     @Test
     void the_same_user_gets_the_same_machine_and_others_another() throws Exception {
-        assertThat(said("REQUEST_RSTUDIO", ADAS)).isEqualTo("{\"instanceId\":\"i-0001\"}");
-        assertThat(said("REQUEST_RSTUDIO", ADAS)).isEqualTo("{\"instanceId\":\"i-0001\"}");
+        assertThat(said("REQUEST_RSTUDIO", ADAS)).isEqualTo(assigned("i-0001"));
+        assertThat(said("REQUEST_RSTUDIO", ADAS)).isEqualTo(assigned("i-0001"));
         assertThat(said("REQUEST", "{\"userId\":\"ben\",\"purpose\":\"RStudio\"}"))
-                .isEqualTo("{\"instanceId\":\"i-0002\"}");
+                .isEqualTo(assigned("i-0002"));
         assertThat(audited.getFirst().more()).containsEntry("owner", "_1234-abcd");
+    }
+
+    @Test
+    void arena_checks_for_a_machine_requests_one_and_terminates_it() throws Exception {
+        String none = "{\"rStudioProxyUrl\":\"https://r.lab.example/\"}";
+        assertThat(said("CHECK_INSTANCES", ADAS)).isEqualTo(none);
+        assertThat(said("REQUEST_RSTUDIO", ADAS)).isEqualTo(assigned("i-0001"));
+        JsonNode checked = json(ask(command("CHECK_INSTANCES", ADAS)));
+        assertThat(checked.at("/instance/instanceId").asText()).isEqualTo("i-0001");
+        assertThat(checked.at("/rStudioProxyUrl").asText()).isEqualTo("https://r.lab.example/");
+        assertThat(said("CHECK_INSTANCES", "{\"userId\":\"ben\"}")).isEqualTo(none);
+        assertThat(ask(command("CHECK_INSTANCES", "{}")).status()).isEqualTo(403);
+        said("DELETE", "{\"userId\":\"1234-abcd\",\"instanceId\":\"i-0001\"}");
+        assertThat(said("CHECK_INSTANCES", ADAS)).isEqualTo(none);
     }
 
     @Test
     void a_machine_that_was_launched_for_who_asks_is_told_while_it_boots() throws Exception {
         pools.booting = true;
-        assertThat(said("REQUEST_RSTUDIO", ADAS)).isEqualTo("{\"instanceId\":\"i-0001\"}");
+        assertThat(said("REQUEST_RSTUDIO", ADAS)).isEqualTo(assigned("i-0001"));
         assertThat(said("GET_STATUS", "{}")).isEqualTo("{\"instances\":[\"i-0001\"]}");
         assertThat(said("GET_STATUS", "{\"instanceId\":\"i-0001\",\"userId\":\"1234-abcd\"}"))
                 .contains("\"userId\":\"1234-abcd\"");
@@ -117,6 +131,7 @@ class PoolFaceTest {
         said("REQUEST_RSTUDIO", ADAS);
         for (String command : List.of(
                 "{\"command\":\"GET_STATUS\"}",
+                command("CHECK_INSTANCES", ADAS),
                 command("GET_STATUS", "{\"instanceId\":\"i-0001\"}"),
                 command("DELETE", "{\"instanceId\":\"i-0001\"}"))) {
             pools.unheard.set(2);
@@ -179,6 +194,10 @@ class PoolFaceTest {
         assertThat(ask(command("REQUEST_RSTUDIO", ADAS)).status()).isEqualTo(503);
     }
 
+    private static String assigned(String id) {
+        return "{\"instanceId\":\"" + id + "\",\"rStudioProxyUrl\":\"https://r.lab.example/\"}";
+    }
+
     private static String command(String command, String payload) {
         return "{\"command\":\"" + command + "\",\"payload\":" + payload + "}";
     }
@@ -190,7 +209,10 @@ class PoolFaceTest {
     }
 
     private Answer.Whole ask(String body) throws Exception {
-        return answer(TestRequest.post("/pool").json(body).by(ARENA, Proof.TOKEN));
+        return answer(TestRequest.post("/pool")
+                .at("https", "r.lab.example")
+                .json(body)
+                .by(ARENA, Proof.TOKEN));
     }
 
     private Answer.Whole answer(TestRequest request) throws Exception {
