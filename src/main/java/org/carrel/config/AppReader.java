@@ -84,6 +84,7 @@ final class AppReader {
             "connections",
             "per-client",
             "stall",
+            "idle-when-full",
             "grace",
             "tls-port",
             "client-ca",
@@ -102,8 +103,17 @@ final class AppReader {
     private static final Set<String> OF_MACHINES =
             Set.of("pool", "title", "description", "category", "users", "groups");
 
-    private static final List<String> FRONT_KEYS =
-            List.of("allow", "connections", "per-client", "waiting", "wait", "stall", "grace", "tls-port", "client-ca");
+    private static final List<String> FRONT_KEYS = List.of(
+            "allow",
+            "connections",
+            "per-client",
+            "waiting",
+            "wait",
+            "stall",
+            "idle-when-full",
+            "grace",
+            "tls-port",
+            "client-ca");
     private static final Optional<Duration> VISITORS_IDLE = Optional.of(Duration.ofMinutes(15));
     private static final String PERSONAL = "cannot be used when a volume contains {user}, because the"
             + " session would start before Carrel knows who the user is";
@@ -405,7 +415,7 @@ final class AppReader {
     }
 
     private static FrontRules front(SectionReader section, Path base) {
-        return new FrontRules(
+        FrontRules rules = new FrontRules(
                 section.number("port", 1, 65_535, FrontRules.DEFAULT_PORT),
                 section.list("allow", Settings::network).orElse(List.of()),
                 section.number("connections", 1, FrontRules.MOST, FrontRules.DEFAULT_CONNECTIONS),
@@ -416,7 +426,11 @@ final class AppReader {
                 section.durationOrNever("max-life", FrontRules.DEFAULT_MAX_LIFE),
                 section.duration("stall", Duration.ofSeconds(1), Duration.ofHours(1), FrontRules.DEFAULT_STALL),
                 section.value("grace", AppReader::grace).orElse(FrontRules.DEFAULT_GRACE),
-                encrypted(section, base));
+                encrypted(section, base),
+                section.durationOrNever("idle-when-full", Optional.empty()));
+        if (rules.idleWhenFull().isPresent() && rules.waiting() == 0)
+            section.error("idle-when-full", "makes room for queued clients, so `waiting` must be greater than 0");
+        return rules;
     }
 
     private static Optional<FrontRules.Encrypted> encrypted(SectionReader section, Path base) {

@@ -7,6 +7,7 @@ public enum Ended {
     /// R ended, or its node
     SERVER("the server closed the connection"),
     IDLE("the connection reached the idle timeout"),
+    DISPLACED("the connection was idle while other clients were waiting"),
     /// what R answered piled up, and none of it was taken
     STALLED("the client stopped reading responses for too long"),
     AGE("the connection reached its maximum lifetime"),

@@ -6,7 +6,9 @@ import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,6 +37,8 @@ final class Front implements AutoCloseable {
     private static final int CONNECTIONS_MOST = 20_000;
     /// how long who was told that nothing is available, or has closed its half, may take for the rest
     static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /// A queued client gets this long to take a freed place before another connection is closed for it.
+    private static final long DISPLACEMENT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final AppId app;
     final KindId kind;
@@ -50,6 +54,7 @@ final class Front implements AutoCloseable {
     volatile Audience audience = Audience.EVERYBODY;
     final FrontCounts counts;
     final ConnectionBalancer balancer;
+    private long lastDisplacement = System.nanoTime();
 
     /// @param address where it listens
     /// @param reaches that of the event loop of a channel
@@ -190,6 +195,21 @@ final class Front implements AutoCloseable {
     void tick(long now) {
         balancer.tick();
         for (FrontConnection connection : all) connection.onLoop(() -> connection.tick(now));
+        rules.idleWhenFull().ifPresent(timeout -> makeRoom(timeout, now));
+    }
+
+    /// Closes one idle connection for each queued client, starting with the connection that has been idle longest.
+    private void makeRoom(Duration timeout, long now) {
+        long waiting = counts.waiting();
+        if (waiting == 0 || now - lastDisplacement < DISPLACEMENT_INTERVAL_NANOS) return;
+        lastDisplacement = now;
+        record Idle(FrontConnection connection, long nanos) {}
+        all.stream()
+                .map(connection -> new Idle(connection, connection.idleNanos()))
+                .sorted(Comparator.comparingLong(Idle::nanos).reversed())
+                .limit(waiting)
+                .map(Idle::connection)
+                .forEach(connection -> connection.onLoop(() -> connection.displaceIfIdleFor(timeout.toNanos())));
     }
 
     @Override

@@ -79,6 +79,8 @@ final class FrontConnection extends ChannelInboundHandlerAdapter {
     private long lastProved = since;
     private boolean clientFinished;
     private boolean serverFinished;
+    /// As of the last tick. Other threads read it.
+    private volatile long idleNanos;
 
     FrontConnection(Front front, Channel client, Caller caller, Reach reach, boolean tooMany) {
         this.front = front;
@@ -310,7 +312,22 @@ final class FrontConnection extends ChannelInboundHandlerAdapter {
 
     // ---- time
 
+    long idleNanos() {
+        return idleNanos;
+    }
+
+    /// A client that has not read its response yet is stalled, not idle.
+    private long idleNanosAt(long now) {
+        return stage == Stage.OPEN && outstanding == 0 && piled == 0 ? now - lastMove : 0;
+    }
+
+    /// Closes the connection, unless its client has become active since it was chosen.
+    void displaceIfIdleFor(long nanos) {
+        if (idleNanosAt(System.nanoTime()) > nanos) end(Ended.DISPLACED);
+    }
+
     void tick(long now) {
+        idleNanos = idleNanosAt(now);
         if (stage == Stage.UNAVAILABLE && now - since > front.rules().patience().toNanos() + Front.LINGER_NANOS)
             client.close();
         Lease held = lease;
@@ -324,13 +341,10 @@ final class FrontConnection extends ChannelInboundHandlerAdapter {
                 .maxLife()
                 .filter(most -> now - since > most.toNanos())
                 .isPresent()) end(Ended.AGE);
-        // whose answer still waits for him is stalled, one day, and not idle
-        else if (outstanding == 0
-                && piled == 0
-                && front.rules()
-                        .idle()
-                        .filter(most -> now - lastMove > most.toNanos())
-                        .isPresent()) end(Ended.IDLE);
+        else if (front.rules()
+                .idle()
+                .filter(most -> idleNanosAt(now) > most.toNanos())
+                .isPresent()) end(Ended.IDLE);
     }
 
     /// Looked at once a second: the token was revoked, the user removed, or named no more.

@@ -34,6 +34,8 @@ public final class RserveDriver implements KindDriver {
 
     private static final String WORK = "rserve";
     private static final String CONFIGURATION = "Rserv.conf";
+    private static final String SHARED_TEMPDIR = "shared-tempdir.R";
+    private static final Map<String, String> SCRIPTS = OwnFiles.read("/rserve/", List.of(SHARED_TEMPDIR));
     /// of one message from a client, in KiB: Rserve's own default, written down because the front has the same
     private static final int MOST_KIB = 262_144;
 
@@ -90,6 +92,8 @@ public final class RserveDriver implements KindDriver {
     public Plan plan(App app, Site site) {
         Map<String, String> environment = new TreeMap<>(app.environment());
         installedPrograms.rLibrary().ifPresent(library -> environment.putIfAbsent("R_LIBS", library));
+        Map<String, String> files = new TreeMap<>(SCRIPTS);
+        files.put(CONFIGURATION, configuration(app, site));
         return new Plan(
                 List.of(
                         "R",
@@ -101,7 +105,7 @@ public final class RserveDriver implements KindDriver {
                         site.baseDirectory() + "/" + CONFIGURATION),
                 environment,
                 app.directory().orElse(""),
-                Map.of(CONFIGURATION, configuration(app, site)),
+                files,
                 List.of(),
                 GREETING);
     }
@@ -137,7 +141,8 @@ public final class RserveDriver implements KindDriver {
                 gid 0
                 random.uid disable
                 auto.uid disable
-                """.formatted(KindDriver.socketOf(site), site.baseDirectory(), WORK, MOST_KIB) + before;
+                source %2$s/%5$s
+                """.formatted(KindDriver.socketOf(site), site.baseDirectory(), WORK, MOST_KIB, SHARED_TEMPDIR) + before;
     }
 
     @Override

@@ -59,6 +59,34 @@ class ChildrenTest {
     }
 
     @Test
+    void a_client_that_quits_or_leaves_early_does_not_delete_the_temporary_files_of_others() throws Exception {
+        try (RserveBench bench = new RserveBench(state, 1, RserveBench.rules());
+                Qap staying = Qap.connect(bench.address())) {
+            assertThat(staying.number("as.numeric(file.create(kept <- tempfile()))"))
+                    .isEqualTo(1);
+            for (String code : List.of("quit('no')", "numeric(1e7)")) {
+                sendAndLeave(bench, code);
+                assertThat(staying.number("as.numeric(file.exists(kept))"))
+                        .as(code)
+                        .isEqualTo(1);
+            }
+            sendAndLeave(bench, "unlink(tempdir(), recursive = TRUE)");
+            try (Qap next = Qap.connect(bench.address())) {
+                Await.until("the directory is back", () -> next.number("as.numeric(file.create(tempfile()))") == 1);
+            }
+        }
+    }
+
+    private static void sendAndLeave(RserveBench bench, String code) throws Exception {
+        double child;
+        try (Qap leaving = Qap.connect(bench.address())) {
+            child = leaving.number(PID);
+            leaving.send(Qap.EVAL, Qap.string(code));
+        }
+        Await.until("its R process has ended", () -> !lives(child));
+    }
+
+    @Test
     void each_connection_is_shown_with_its_client_and_its_r_and_one_may_be_ended_by_hand() throws Exception {
         try (RserveBench bench = new RserveBench(state, 2, RserveBench.rules());
                 Qap idle = Qap.connect(bench.address());

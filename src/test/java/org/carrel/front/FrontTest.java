@@ -160,6 +160,27 @@ class FrontTest {
     }
 
     @Test
+    void a_full_front_closes_an_idle_connection_for_a_queued_client_and_never_a_busy_one() throws Exception {
+        FrontRules defaults = RserveBench.rules();
+        FrontRules full = new FrontRules(
+                        defaults.port(), List.of(), 2, 1, defaults.patience(), defaults.idle(), defaults.maxLife())
+                .withIdleWhenFull(Duration.ofSeconds(1));
+        try (RserveBench bench = new RserveBench(state, 1, full);
+                Qap busy = Qap.connect(bench.address())) {
+            busy.send(Qap.EVAL, Qap.string("while (!file.exists(file.path(tempdir(), 'done'))) Sys.sleep(0.1)"));
+            try (Qap idle = Qap.connect(bench.address());
+                    Qap queued = Qap.connect(bench.address())) {
+                assertThat(queued.eval("file.create(file.path(tempdir(), 'done'))")
+                                .isOk())
+                        .isTrue();
+                assertThat(idle.isAtEnd()).isTrue();
+                assertThat(busy.answer().isOk()).isTrue();
+                assertThat(bench.counts().of(Ended.DISPLACED)).isEqualTo(1);
+            }
+        }
+    }
+
+    @Test
     void who_finds_everything_taken_by_another_gateways_clients_is_served_when_one_of_them_leaves() throws Exception {
         FrontRules usual = RserveBench.rules();
         FrontRules one =

@@ -52,7 +52,7 @@ class RserveDriverTest extends KindContract {
     void what_its_directory_has_for_it_is_run_before_the_first_connection() throws Exception {
         App app = app(driver(), Optional.of(temporary.toString()), List.of()).as(EACH);
         assertThat(driver().plan(app, site(endpoint())).files().get("Rserv.conf"))
-                .doesNotContain("source ");
+                .doesNotContain(RserveDriver.BEFORE);
         Path before = Files.writeString(temporary.resolve(RserveDriver.BEFORE), "answer <- 42");
         assertThat(driver().plan(app, site(endpoint()))
                         .files()

@@ -20,6 +20,7 @@ import org.carrel.domain.machine.AddressRange;
 /// @param stall       how long a client may take not one byte of what waits for it
 /// @param grace       how long a copy may go on computing for a client that is gone; empty: to its end
 /// @param encrypted   where anybody else may come, with a proof
+/// @param idleWhenFull a connection that has been idle this long is closed to make room for a queued client
 public record FrontRules(
         int port,
         List<AddressRange> allow,
@@ -31,7 +32,8 @@ public record FrontRules(
         Optional<Duration> maxLife,
         Duration stall,
         Optional<Duration> grace,
-        Optional<Encrypted> encrypted) {
+        Optional<Encrypted> encrypted,
+        Optional<Duration> idleWhenFull) {
 
     /// A port that speaks TLS, from any address.
     /// @param port    1 to 65535
@@ -101,6 +103,7 @@ public record FrontRules(
                 maxLife,
                 DEFAULT_STALL,
                 DEFAULT_GRACE,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -116,19 +119,35 @@ public record FrontRules(
                 maxLife,
                 mostStalled,
                 grace,
-                encrypted);
+                encrypted,
+                idleWhenFull);
     }
 
     public FrontRules withGrace(Optional<Duration> most) {
-        return with(most, encrypted);
+        return with(most, encrypted, idleWhenFull);
+    }
+
+    public FrontRules withIdleWhenFull(Duration timeout) {
+        return with(grace, encrypted, Optional.of(timeout));
     }
 
     public FrontRules with(Encrypted other) {
-        return with(grace, Optional.of(other));
+        return with(grace, Optional.of(other), idleWhenFull);
     }
 
-    private FrontRules with(Optional<Duration> grace, Optional<Encrypted> encrypted) {
+    private FrontRules with(Optional<Duration> grace, Optional<Encrypted> encrypted, Optional<Duration> idleWhenFull) {
         return new FrontRules(
-                port, allow, connections, perClient, waiting, patience, idle, maxLife, stall, grace, encrypted);
+                port,
+                allow,
+                connections,
+                perClient,
+                waiting,
+                patience,
+                idle,
+                maxLife,
+                stall,
+                grace,
+                encrypted,
+                idleWhenFull);
     }
 }
