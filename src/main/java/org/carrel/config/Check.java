@@ -116,6 +116,11 @@ public final class Check {
                         .ifPresent(why -> more.warning(
                                 SourcePosition.of(configuration.name()),
                                 "apps." + app.id() + " cannot be started on this node: " + why));
+            if (!usable.settings().faces().piCluster().from().isEmpty())
+                more.warning(
+                        SourcePosition.of(configuration.name()),
+                        "faces.picluster.from allows every program on those networks to list the nodes and change their"
+                                + " service records without a token. This includes users' sessions that run on those networks");
             looks.unlimited()
                     .ifPresent(why -> more.warning(
                             SourcePosition.of(configuration.name()),

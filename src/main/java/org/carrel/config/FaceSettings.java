@@ -14,10 +14,20 @@ import org.carrel.domain.machine.AddressRange;
 /// @param shinyProxy the portal and its sessions speak as ShinyProxy's did
 /// @param defaultUrl where pages of the portal lead that aren't there, as the older pool service had it; without a `/`
 ///                   at its end
-public record FaceSettings(Optional<Maat> maat, boolean shinyProxy, Optional<String> defaultUrl) {
-    public static final FaceSettings NONE = new FaceSettings(Optional.empty(), false, Optional.empty());
+public record FaceSettings(Optional<Maat> maat, boolean shinyProxy, Optional<String> defaultUrl, PiCluster piCluster) {
+    public static final FaceSettings NONE =
+            new FaceSettings(Optional.empty(), false, Optional.empty(), new PiCluster(false, List.of()));
     private static final Pattern URL = Pattern.compile("https?://[A-Za-z0-9.\\[\\]:-]{1,255}(/[!-~&&[^?#]]{0,500})?");
     private static final String SHINY_PROXY = "shinyproxy";
+
+    /// The API of the older Raspberry Pi cluster.
+    /// @param originalFormat responses have the format that the original scripts read
+    /// @param from           clients in these networks need no token
+    public record PiCluster(boolean originalFormat, List<AddressRange> from) {
+        public PiCluster {
+            from = List.copyOf(from);
+        }
+    }
 
     /// An agent of Maât's balancers.
     /// @param listen           a port of its own
@@ -45,9 +55,18 @@ public record FaceSettings(Optional<Maat> maat, boolean shinyProxy, Optional<Str
         FaceSettings read = new FaceSettings(
                 faces.section("maat").map(FaceSettings::maat),
                 top.value("compat", FaceSettings::compat).isPresent(),
-                faces.value("default-url", FaceSettings::url));
+                faces.value("default-url", FaceSettings::url),
+                piCluster(faces.sectionOrEmpty("picluster")));
         faces.done();
         return read;
+    }
+
+    private static PiCluster piCluster(SectionReader section) {
+        PiCluster settings = new PiCluster(
+                section.flag("original-format"),
+                section.list("from", Settings::network).orElse(List.of()));
+        section.done();
+        return settings;
     }
 
     private static Maat maat(SectionReader section) {

@@ -61,6 +61,8 @@ final class Overrides {
             "faces.maat.processes-per-user",
             "faces.maat.request-life",
             "faces.maat.from",
+            "faces.picluster.original-format",
+            "faces.picluster.from",
             "limits.head-bytes",
             "limits.headers",
             "limits.connections",

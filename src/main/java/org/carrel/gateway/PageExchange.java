@@ -10,6 +10,7 @@ import org.carrel.http.Answer;
 import org.carrel.http.BodyTooLarge;
 import org.carrel.http.Feed;
 import org.carrel.http.Handler;
+import org.carrel.http.Header;
 import org.carrel.port.Identities.Identity;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -108,7 +109,8 @@ final class PageExchange implements Exchange, EventStream.Asked {
     private void write(Answer.Whole answer) {
         if (over) return;
         ByteBuf bytes;
-        boolean close = client.isLastRequest() || !client.isBodyRead();
+        boolean handlerCloses = answer.headers().contains(new Header("Connection", "close"));
+        boolean close = !handlerCloses && (client.isLastRequest() || !client.isBodyRead());
         try {
             bytes = Answers.whole(client.loop(), client.alloc(), answer, isHead, close);
         } catch (IllegalArgumentException unsound) {
@@ -118,7 +120,7 @@ final class PageExchange implements Exchange, EventStream.Asked {
         client.answerBegins(answer.status());
         client.write(bytes);
         client.flush();
-        ended(true);
+        ended(!handlerCloses);
     }
 
     /// The answer is written.

@@ -2,13 +2,16 @@ package org.carrel.http;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.access.Credential;
 import org.carrel.domain.access.Requester;
+import org.carrel.domain.machine.AddressRange;
 import org.carrel.domain.user.Principal;
 
 /// What a page or an API resource is written against.
@@ -23,6 +26,11 @@ public interface Request {
 
     /// The sender of this request, as `AccessPolicy` sees it.
     default Requester requester() {
+        return requester(List.of());
+    }
+
+    /// @param networks the networks that the settings list for the requested API
+    default Requester requester(List<AddressRange> networks) {
         Credential credential = switch (proof()) {
             case NONE -> Credential.NONE;
             case COOKIE -> Credential.COOKIE;
@@ -30,13 +38,18 @@ public interface Request {
             case PASSWORD -> Credential.PASSWORD;
             case LOCAL -> Credential.LOCAL_SOCKET;
         };
-        return new Requester(credential, principal(), isFromThisMachine(head()));
+        InetAddress remote = head().remote();
+        boolean direct = isDirect(head());
+        return new Requester(
+                credential,
+                principal(),
+                direct && remote.isLoopbackAddress(),
+                direct && networks.stream().anyMatch(network -> network.contains(remote.getAddress())));
     }
 
-    /// An undeclared proxy on this machine makes every client look like loopback, so forwarded requests do not count.
-    private static boolean isFromThisMachine(RequestHead head) {
-        return head.remote().isLoopbackAddress()
-                && head.header("X-Forwarded-For").isEmpty()
+    /// Behind an undeclared proxy all clients have one address, so the address of a forwarded request does not count.
+    private static boolean isDirect(RequestHead head) {
+        return head.header("X-Forwarded-For").isEmpty()
                 && head.header("Forwarded").isEmpty()
                 && head.header("X-Real-IP").isEmpty()
                 && head.header("Via").isEmpty();

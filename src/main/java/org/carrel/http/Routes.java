@@ -7,16 +7,23 @@ import java.util.stream.Collectors;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.access.Denial;
+import org.carrel.domain.machine.AddressRange;
 
 /// A table of routes, each with its access rule. A route's handler runs only after `AccessPolicy` has allowed the
 /// request. The first path pattern that matches is used, so specific patterns come before general ones.
 /// @param refuser words a denial in the format that the clients of these routes expect
-public record Routes(List<Row> rows, Refuser refuser) {
+/// @param networks the listed networks, for rules that accept them instead of a credential
+public record Routes(List<Row> rows, Refuser refuser, List<AddressRange> networks) {
     public static final String READ = "GET, HEAD";
     public static final String ANY_METHOD = "*";
 
     public Routes {
         rows = List.copyOf(rows);
+        networks = List.copyOf(networks);
+    }
+
+    public Routes(List<Row> rows, Refuser refuser) {
+        this(rows, refuser, List.of());
     }
 
     /// @param methods as in the header `Allow`, or `ANY_METHOD`
@@ -47,7 +54,7 @@ public record Routes(List<Row> rows, Refuser refuser) {
     public Optional<Answer> answer(Request request, String path) throws IOException, InterruptedException {
         for (Row row : rowsOf(path)) {
             if (!row.serves(request.head().method())) continue;
-            Optional<Denial> denial = AccessPolicy.denial(request.requester(), row.rule());
+            Optional<Denial> denial = AccessPolicy.denial(request.requester(networks), row.rule());
             return Optional.of(
                     denial.isPresent()
                             ? refuser.refuse(request, denial.get())

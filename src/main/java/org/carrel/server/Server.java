@@ -40,6 +40,7 @@ import org.carrel.cluster.Membership;
 import org.carrel.compat.connect.ConnectFace;
 import org.carrel.compat.picluster.NodeTable;
 import org.carrel.compat.picluster.PiClusterFace;
+import org.carrel.compat.picluster.ResponseFormat;
 import org.carrel.compat.pool.MachineGate;
 import org.carrel.compat.pool.PoolFace;
 import org.carrel.compat.shinyproxy.SessionOutfit;
@@ -632,7 +633,12 @@ public final class Server implements AutoCloseable {
         List<PortalPages.Face> faces = new ArrayList<>();
         faces.add(new PortalPages.Face(
                 PiClusterFace::knows,
-                new PiClusterFace(new NodeTable(cluster.views, this::clusterAddress), agent, audit)));
+                new PiClusterFace(
+                        new NodeTable(cluster.views, this::clusterAddress),
+                        agent,
+                        audit,
+                        settings.faces().piCluster().originalFormat() ? ResponseFormat.ORIGINAL : ResponseFormat.CARREL,
+                        settings.faces().piCluster().from())));
         faces.add(new PortalPages.Face(PoolFace.PATH::equals, new PoolFace(pools, audit)));
         faces.add(new PortalPages.Face(
                 ConnectFace::knows, new ConnectFace(publishing, auth.identities(), InstantSource.system())));

@@ -163,6 +163,14 @@ class CheckTest {
     }
 
     @Test
+    void networks_that_need_no_token_are_warned_of() {
+        new Written(directory).file(directory.resolve("users"), "");
+        assertThat(text(check("faces: {picluster: {original-format: true}}"))).doesNotContain("faces.picluster.from");
+        assertThat(text(check("faces: {picluster: {from: [192.168.86.0/24]}}")))
+                .contains("warning: faces.picluster.from", "users' sessions");
+    }
+
+    @Test
     void an_account_that_is_missing_is_warned_of() {
         new Written(directory).file(directory.resolve("users"), "");
         assertThat(text(check("sessions: {accounts: {ada: lovelace}}")))

@@ -205,6 +205,7 @@ class SettingsTest {
                 compat: shinyproxy
                 faces:
                   default-url: https://arena.example/app/
+                  picluster: {original-format: true, from: [192.168.86.0/24]}
                   maat: {listen: "0.0.0.0:8786", process: rsession2, processes-per-user: 2, request-life: 20s, from: [10.0.0.0/8]}
                 limits:
                   head-bytes: 8K
@@ -366,7 +367,8 @@ class SettingsTest {
                                         Duration.ofSeconds(20),
                                         List.of(Settings.network("10.0.0.0/8")))),
                                 true,
-                                Optional.of("https://arena.example/app")),
+                                Optional.of("https://arena.example/app"),
+                                new FaceSettings.PiCluster(true, List.of(Settings.network("192.168.86.0/24")))),
                         List.of(),
                         new Limits(
                                 8 << 10,
@@ -680,6 +682,21 @@ class SettingsTest {
                 .containsExactly(
                         List.of("www.example.org"), List.of("docs.example.org", "help.example.org"), List.of());
         assertThat(apps).map(app -> app.service().orElseThrow().trusted()).containsExactly(false, false, true);
+    }
+
+    @Test
+    void closing_idle_connections_of_a_full_front_requires_a_queue() {
+        String app = "apps: {engine: {kind: web, per-node: 1, port: 6311, idle-when-full: 30s, waiting: %d}}";
+        assertThat(written()
+                        .file(app.formatted(500))
+                        .settings()
+                        .apps()
+                        .getFirst()
+                        .service()
+                        .orElseThrow()
+                        .front())
+                .contains(FrontRules.at(6311).withIdleWhenFull(Duration.ofSeconds(30)));
+        assertThat(written().file(app.formatted(0)).said().toString()).contains("`waiting` must be greater than 0");
     }
 
     @Test

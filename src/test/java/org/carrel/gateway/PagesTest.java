@@ -170,6 +170,16 @@ class PagesTest {
     }
 
     @Test
+    void a_handler_can_close_the_connection_of_a_client_that_sends_stray_bytes() throws IOException {
+        try (Stage stage = new Stage().withPortal(_ -> Answer.text(200, "done").with("Connection", "close"));
+                RawClient client = stage.client()) {
+            assertThat(client.exchange(head(stage, "GET /x", "") + "a=b&c=d").body())
+                    .isEqualTo("done");
+            assertThat(client.readToEnd()).isEmpty();
+        }
+    }
+
+    @Test
     void head_gets_the_length_alone() throws IOException {
         try (Stage stage = new Stage();
                 RawClient client = stage.client()) {

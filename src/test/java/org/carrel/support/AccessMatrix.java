@@ -22,10 +22,16 @@ import org.carrel.http.Routes;
 /// that is written independently of `AccessPolicy`.
 public final class AccessMatrix {
     private static final InetAddress ELSEWHERE = InetAddress.ofLiteral("192.0.2.7");
+    /// An API that accepts listed networks must be set up with a network that contains this address.
+    public static final InetAddress LISTED = InetAddress.ofLiteral("198.51.100.7");
 
     private AccessMatrix() {}
 
-    private record Caller(Proof proof, Set<Scope> scopes) {
+    private record Caller(Proof proof, Set<Scope> scopes, InetAddress address) {
+        Caller(Proof proof, Set<Scope> scopes) {
+            this(proof, scopes, ELSEWHERE);
+        }
+
         boolean has(Scope scope) {
             return scopes.contains(scope);
         }
@@ -46,13 +52,14 @@ public final class AccessMatrix {
                 case ADMIN_PAGE -> has(Scope.USE) && has(Scope.ADMIN);
                 case METRICS -> has(Scope.METRICS) || has(Scope.ADMIN);
                 case NODES -> has(Scope.NODES);
+                case NODES_OR_LISTED_NETWORK -> has(Scope.NODES) || address.equals(LISTED);
                 case POOL -> has(Scope.POOL) && proof != Proof.COOKIE;
             };
         }
 
         TestRequest send(TestRequest request) {
             Set<String> groups = has(Scope.ADMIN) ? Set.of("admin", "publishers") : Set.of("publishers");
-            TestRequest remote = request.from(ELSEWHERE);
+            TestRequest remote = request.from(address);
             return proof == Proof.NONE ? remote : remote.by(new Principal(new UserId("ada"), groups, scopes), proof);
         }
     }
@@ -60,6 +67,7 @@ public final class AccessMatrix {
     private static List<Caller> callers() {
         Set<Scope> all = EnumSet.allOf(Scope.class);
         List<Caller> callers = new ArrayList<>(List.of(new Caller(Proof.NONE, Set.of()), new Caller(Proof.LOCAL, all)));
+        callers.add(new Caller(Proof.NONE, Set.of(), LISTED));
         for (Proof proof : List.of(Proof.COOKIE, Proof.PASSWORD)) {
             callers.add(new Caller(proof, Set.of(Scope.USE)));
             callers.add(new Caller(proof, all));

@@ -1,6 +1,5 @@
 package org.carrel.compat.picluster;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -32,13 +31,7 @@ public final class NodeTable {
     }
 
     /// @param services in alphabetical order
-    record Seen(String ip, Load load, List<String> services) {}
-
-    /// @param cpu and ram in percent of the whole machine
-    record Load(
-            double cpu,
-            double ram,
-            @JsonProperty("load_averages") List<Double> loadAverages) {}
+    record Seen(String ip, NodeFacts facts, List<String> services) {}
 
     /// By address. Those that are silent, or have said nothing yet, aren't among them.
     List<Seen> seen() {
@@ -66,11 +59,7 @@ public final class NodeTable {
     }
 
     private static Seen seen(String ip, NodeFacts facts, View view) {
-        double ram = facts.memoryTotalBytes() == 0 ? 0 : 100.0 * facts.memoryUsedBytes() / facts.memoryTotalBytes();
-        return new Seen(
-                ip,
-                new Load(rounded(facts.cpuPercent()), rounded(ram), List.of(facts.load1())),
-                services(facts.name(), facts.metadata(), view));
+        return new Seen(ip, facts, services(facts.name(), facts.metadata(), view));
     }
 
     private static List<String> services(NodeName node, Metadata metadata, View view) {
@@ -96,9 +85,5 @@ public final class NodeTable {
     private static String host(String address) {
         String host = address.substring(0, Math.max(0, address.lastIndexOf(':')));
         return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
-    }
-
-    private static double rounded(double percent) {
-        return Math.round(percent * 10) / 10.0;
     }
 }

@@ -1,16 +1,16 @@
 package org.carrel.compat.picluster;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.carrel.api.Json;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.access.Denial;
+import org.carrel.domain.machine.AddressRange;
 import org.carrel.domain.node.Metadata;
-import org.carrel.domain.user.Principal;
 import org.carrel.http.Answer;
 import org.carrel.http.Request;
 import org.carrel.http.Request.Proof;
@@ -38,17 +38,27 @@ public final class PiClusterFace implements RoutedHandler {
     private final NodeTable nodes;
     private final MetadataStore metadata;
     private final Audit audit;
-    private final Routes routes = new Routes(
-            List.of(
-                    new Row(Routes.ANY_METHOD, NODES + "*", AccessRule.NODES, this::serve),
-                    new Row(Routes.ANY_METHOD, META_DATA + "*", AccessRule.NODES, this::serve)),
-            (_, denial) -> refuse(denial));
+    private final ResponseFormat format;
+    private final Routes routes;
 
     /// @param metadata of this node
-    public PiClusterFace(NodeTable nodes, MetadataStore metadata, Audit audit) {
+    /// @param networks clients in these networks need no token
+    public PiClusterFace(
+            NodeTable nodes, MetadataStore metadata, Audit audit, ResponseFormat format, List<AddressRange> networks) {
+        this.format = format;
         this.nodes = nodes;
         this.metadata = metadata;
         this.audit = audit;
+        this.routes = new Routes(rows(), (_, denial) -> refuse(denial), networks);
+    }
+
+    private List<Row> rows() {
+        List<Row> rows = new ArrayList<>();
+        for (String path : List.of(NODES + "alive", NODES + "monitoring", WORKING + "*", ADD + "*", REMOVE + "*"))
+            rows.add(new Row(Routes.ANY_METHOD, path, AccessRule.NODES_OR_LISTED_NETWORK, this::serve));
+        for (String prefix : List.of(NODES, META_DATA))
+            rows.add(new Row(Routes.ANY_METHOD, prefix + "*", AccessRule.NODES, this::serve));
+        return rows;
     }
 
     /// Whether a path of the portal is one of the older cluster's.
@@ -80,37 +90,34 @@ public final class PiClusterFace implements RoutedHandler {
         String path = request.head().path();
         return switch (request.head().method()) {
             case "GET", "HEAD" -> shown(path);
-            case "PUT" -> changed(request, request.principal().orElseThrow(), path);
+            case "PUT" -> changed(request, path);
             default -> no(405, "method not allowed; use GET or PUT").with("Allow", "GET, HEAD, PUT");
         };
     }
 
     private Answer shown(String path) {
-        if (path.equals(NODES + "alive"))
-            return json(nodes.seen().stream().map(NodeTable.Seen::ip).toList());
-        if (path.equals(NODES + "monitoring")) {
-            Map<String, Object> all = new TreeMap<>();
-            nodes.seen().forEach(node -> all.put(node.ip(), node.load()));
-            return json(all);
-        }
+        if (path.equals(NODES + "alive")) return json(format.alive(nodes.seen()));
+        if (path.equals(NODES + "monitoring")) return json(format.monitoring(nodes.seen()));
         Optional<String> service = service(path, WORKING);
-        if (service.isPresent())
-            return json(nodes.seen().stream()
-                    .filter(node -> node.services().contains(service.get()))
-                    .map(node -> new Working(node.ip(), node.services()))
-                    .toList());
-        return no(404, "resource not found");
+        if (service.isEmpty()) return no(404, "resource not found");
+        return json(format.runningService(nodes.seen().stream()
+                .filter(node -> node.services().contains(service.get()))
+                .toList()));
     }
 
-    private record Working(String ip, List<String> services) {}
-
-    private Answer changed(Request request, Principal by, String path) throws IOException {
+    private Answer changed(Request request, String path) throws IOException {
         Optional<String> added = service(path, ADD);
         Optional<String> service = added.or(() -> service(path, REMOVE));
         if (service.isEmpty()) return no(404, "resource not found");
         // a page of another site can't make a browser send a token
         if (request.proof() == Proof.COOKIE)
             return no(403, "this request requires a token; a browser cookie is not accepted");
+        // A script on a listed network sends no Origin header, but a page in a browser there does.
+        if (request.principal().isEmpty() && request.head().header("Origin").isPresent())
+            return no(403, "a request from a web page requires a token");
+        String by = request.principal()
+                .map(it -> it.user().toString())
+                .orElseGet(() -> request.head().remote().getHostAddress());
         String key = NodeTable.WORKS + service.get();
         Metadata.Change change =
                 added.isPresent() ? Metadata.Change.set(key, NodeTable.ON) : Metadata.Change.remove(key);
@@ -120,12 +127,12 @@ public final class PiClusterFace implements RoutedHandler {
                     "changed whether a service is enabled on this node service={} enabled={} by={}",
                     service.get(),
                     added.isPresent(),
-                    by.user());
-            audit.note(Entry.of(What.NODE_METADATA, by.user(), Entry.OK)
+                    by);
+            audit.note(Entry.of(What.NODE_METADATA, by, Entry.OK)
                     .with("node", nodes.own())
                     .with(added.isPresent() ? "set" : "removed", key)
                     .asked(request.head()));
-            return json(new Working(nodes.ownAddress(), nodes.ownServices(now)));
+            return json(format.changedService(service.get(), nodes.ownAddress(), nodes.ownServices(now)));
         } catch (IllegalArgumentException tooMany) {
             return no(409, String.valueOf(tooMany.getMessage()));
         }
@@ -137,8 +144,10 @@ public final class PiClusterFace implements RoutedHandler {
                 .filter(name -> SERVICE.matcher(name).matches());
     }
 
-    private static Answer.Whole json(Object value) {
-        return Answer.json(200, Json.bytes(value)).with("Cache-Control", "no-store");
+    private Answer.Whole json(Object value) {
+        Answer.Whole answer = Answer.json(200, Json.bytes(value)).with("Cache-Control", "no-store");
+        // The original scripts send stray bytes after a GET, and exit only when the server closes the connection.
+        return format == ResponseFormat.ORIGINAL ? answer.with("Connection", "close") : answer;
     }
 
     private static Answer.Whole no(int status, String why) {

@@ -54,6 +54,7 @@ public final class AccessPolicy {
                         : needs(requester, Scope.USE);
             case METRICS -> requester.sameMachine() ? ALLOWED : needs(requester, Scope.METRICS, Scope.ADMIN);
             case NODES -> needs(requester, Scope.NODES);
+            case NODES_OR_LISTED_NETWORK -> requester.listedNetwork() ? ALLOWED : needs(requester, Scope.NODES);
             case POOL -> credential == Credential.COOKIE ? UNAUTHENTICATED : needs(requester, Scope.POOL);
         };
     }

@@ -28,6 +28,8 @@ public enum AccessRule {
     METRICS,
     /// The scope `nodes`.
     NODES,
+    /// The scope `nodes`, or a direct request from a network that the settings list for this API.
+    NODES_OR_LISTED_NETWORK,
     /// The scope `pool`, but not with a cookie: this API has no protection against cross-site requests.
     POOL
 }

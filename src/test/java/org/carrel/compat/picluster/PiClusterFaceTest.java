@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.api.Json;
+import org.carrel.domain.machine.AddressRange;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
@@ -20,6 +21,7 @@ import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.http.Answer;
+import org.carrel.http.Header;
 import org.carrel.http.Request.Proof;
 import org.carrel.port.Audit;
 import org.carrel.port.NodeFacts;
@@ -32,17 +34,24 @@ import org.junit.jupiter.api.Test;
 
 class PiClusterFaceTest {
     private static final Principal PI = new Principal(new UserId("pi"), Set.of("admin"), Set.of(Scope.NODES));
+    private static final List<AddressRange> NETWORKS = List.of(AddressRange.of(AccessMatrix.LISTED.getAddress(), 24));
 
     private final FakeAgent agent = FakeAgent.withApps();
     private final List<Audit.Entry> audited = new ArrayList<>();
     private Metadata metadata = Metadata.NONE;
-    private final PiClusterFace face = new PiClusterFace(
-            new NodeTable(agent, () -> "192.168.86.121"),
-            change -> {
-                metadata = metadata.with(change);
-                return metadata;
-            },
-            audited::add);
+    private PiClusterFace face = api(ResponseFormat.CARREL, List.of());
+
+    private PiClusterFace api(ResponseFormat format, List<AddressRange> networks) {
+        return new PiClusterFace(
+                new NodeTable(agent, () -> "192.168.86.121"),
+                change -> {
+                    metadata = metadata.with(change);
+                    return metadata;
+                },
+                audited::add,
+                format,
+                networks);
+    }
 
     @BeforeEach
     void others() {
@@ -81,6 +90,38 @@ class PiClusterFaceTest {
         assertThat(audited.getLast().more()).containsEntry("set", "works.nginx_webserver");
         TestRequest remove = TestRequest.of("PUT", "/meta-data/remove-service/nginx_webserver");
         assertThat(json(ask(remove.by(PI, Proof.TOKEN))).at("/services").size()).isZero();
+        assertThat(metadata.entries()).isEmpty();
+    }
+
+    @Test
+    void the_original_scripts_install_and_remove_a_service_without_a_token() throws Exception {
+        face = api(ResponseFormat.ORIGINAL, NETWORKS);
+        assertThat(script("GET", "/nodes/alive").at("/alivePeers/1").asText()).isEqualTo("192.168.86.122");
+        assertThat(script("GET", "/nodes/monitoring").at("/res/1")).hasToString("""
+                {"ip":"192.168.86.122","name":"n2","countCPUs":1,"freemem":3072.0,"totalmem":4096.0,\
+                "cpus":0.1234,"loadavg1":0.75,"loadavg5":0.75,"loadavg15":0.75}""");
+        assertThat(script("GET", "/nodes/workingService/nginx_webserver"))
+                .hasToString("{\"res\":[\"192.168.86.122\",\"fd00::3\"]}");
+        assertThat(script("PUT", "/meta-data/add-service/nginx")).hasToString("{\"service\":\"nginx\"}");
+        assertThat(metadata.entries()).containsOnlyKeys("works.nginx");
+        assertThat(audited.getLast().who()).isEqualTo("198.51.100.7");
+        assertThat(script("PUT", "/meta-data/remove-service/nginx")).hasToString("{\"service\":\"nginx\"}");
+        assertThat(metadata.entries()).isEmpty();
+    }
+
+    private JsonNode script(String method, String path) throws Exception {
+        Answer.Whole answer = ask(TestRequest.of(method, path).from(AccessMatrix.LISTED));
+        assertThat(answer.headers()).contains(new Header("Connection", "close"));
+        return json(answer);
+    }
+
+    @Test
+    void a_listed_network_covers_neither_a_proxy_nor_a_web_page() throws Exception {
+        TestRequest add = TestRequest.of("PUT", "/meta-data/add-service/x").from(AccessMatrix.LISTED);
+        assertThat(ask(add).status()).as("no network is listed by default").isEqualTo(401);
+        face = api(ResponseFormat.ORIGINAL, NETWORKS);
+        assertThat(ask(add.with("X-Forwarded-For", "203.0.113.9")).status()).isEqualTo(401);
+        assertThat(ask(add.with("Origin", "http://localhost:8080")).status()).isEqualTo(403);
         assertThat(metadata.entries()).isEmpty();
     }
 
@@ -168,6 +209,7 @@ class PiClusterFaceTest {
 
     @Test
     void every_route_admits_exactly_the_callers_that_its_rule_allows() throws Exception {
+        face = api(ResponseFormat.CARREL, NETWORKS);
         assertThat(AccessMatrix.check(face, face.routes(), it -> it.matches("(?s)40[13] .*")))
                 .isEmpty();
     }
