@@ -88,6 +88,32 @@ need_conda() { # $1: directory in the cache; then packages of conda-forge
         micromamba create -y -q -p "$environment" --override-channels -c conda-forge "$@"
 }
 
+# Installs marimo without its dependency loro, which serving a notebook does not need and which some mirrors lack.
+need_marimo() {
+    need_conda kinds-marimo python=3.13 pip click docutils itsdangerous jedi markdown msgspec narwhals packaging psutil \
+        pygments pymdown-extensions pyyaml starlette tomlkit uvicorn websockets
+    [ ! -x "$environment/bin/marimo" ] || return 0
+    address=$(micromamba search --json --override-channels -c conda-forge 'marimo=0.20.2=py313*' |
+        sed -n 's/.*"url": "\(.*\)".*/\1/p' | head -n 1)
+    with_progress 'installing marimo from conda-forge' "$RESULTS/conda.log" micromamba install -y -q -p "$environment" "$address"
+}
+
+# Puts the Pythons and the Quarto of the scenario published-kinds where Carrel looks for them, until the run ends.
+link_into_opt() {
+    trap 'rm -rf /opt/python/carrel-tests /opt/python/carrel-tests-marimo /opt/quarto/carrel-tests' EXIT
+    mkdir -p /opt/python /opt/quarto/carrel-tests/bin
+    ln -sfn "$CACHE/kinds-python" /opt/python/carrel-tests
+    ln -sfn "$CACHE/kinds-marimo" /opt/python/carrel-tests-marimo
+    # Quarto from conda finds its parts through variables that its activation scripts set.
+    cat >/opt/quarto/carrel-tests/bin/quarto <<END
+#!/bin/bash
+export CONDA_PREFIX="$CACHE/kinds-quarto"
+for script in "\$CONDA_PREFIX"/etc/conda/activate.d/*.sh; do . "\$script"; done
+exec "\$CONDA_PREFIX/bin/quarto" "\$@"
+END
+    chmod 755 /opt/quarto/carrel-tests/bin/quarto
+}
+
 need_dist() {
     need_root
     need_packages debootstrap

@@ -152,16 +152,22 @@ scenario_publishing_clients() {
     junit PublishingClientsTest,QuartoPublishTest "clients=$CACHE/clients"
 }
 
-# Publish each kind of app and open it. kinds=all python=VERSION adds those that Debian lacks.
+# Use each kind of app in a browser, both published and from the apps directory.
 scenario_published_kinds() {
-    need_packages r-cran-plumber python3-flask python3-fastapi python3-uvicorn python3-pip
-    junit PublishedKindsTest kinds=debian
+    need_root
+    need_packages r-cran-plumber
+    need_conda kinds-python python=3.11 pip flask fastapi uvicorn shiny dash streamlit bokeh panel gradio voila \
+        ipykernel ipywidgets nbconvert pytz
+    need_marimo
+    need_conda kinds-quarto quarto
+    link_into_opt
+    junit PublishedKindsTest
 }
 
 # Install the packages of published apps on three nodes, and test the limits of builds.
 scenario_published_packages() {
     need_packages r-base-dev python3-flask python3-pip
-    junit PublishedPackagesTest,PublishedBuildsTest
+    junit PublishedPackagesTest,PublishedBuildsTest,BuildScriptsTest
 }
 
 # Deploy versions under 20 open pages on three nodes, while a node fails.

@@ -16,11 +16,13 @@ import subprocess
 import sys
 import venv
 from pathlib import Path
+from urllib.parse import unquote, urlsplit
 
 TMP = Path(os.environ["TMPDIR"])
 ENVIRONMENT = TMP / "environment"
 INDEX = os.environ.get("CARREL_INDEX", "")
 SATISFIED = re.compile(r"Requirement already satisfied: ([\w.-]+).* in (/\S+) .*\(([^()\s]+)\)$")
+LOCAL_PATH = re.compile(r"^([\w.-]+) *@ *(file:///[^\s$]+)(?!\S)", re.MULTILINE)
 NAMES_INDEX = re.compile(r"^\s*(-i|--index-url|--extra-index-url)\b.*$", re.MULTILINE)
 
 
@@ -41,10 +43,27 @@ def pip(words, from_machine):
         sys.exit(1)
 
 
-def drop_indexes(file):
+def without_foreign_path(line: "re.Match[str]") -> str:
+    """In a conda environment, `pip freeze` prints the directories in which the packages were built."""
+    if os.path.exists(unquote(urlsplit(line[2]).path)):
+        return line[0]
+    print(f"The path given for {line[1]} does not exist on the server, so any version of {line[1]} is accepted.")
+    return line[1]
+
+
+def adapt_requirements(file: Path) -> None:
     content = file.read_bytes()
     is_wide = content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    file.write_text(NAMES_INDEX.sub("", content.decode("utf-16" if is_wide else "utf-8-sig", "replace")), "utf-8")
+    text = LOCAL_PATH.sub(without_foreign_path, content.decode("utf-16" if is_wide else "utf-8-sig", "replace"))
+    file.write_text(NAMES_INDEX.sub("", text) if INDEX else text, "utf-8")
+
+
+def keep_wheel_data(target: Path) -> None:
+    """Jupyter's templates and extensions are installed outside of site-packages."""
+    target.mkdir()
+    for name in ("share", "etc"):
+        if (ENVIRONMENT / name).is_dir():
+            shutil.move(str(ENVIRONMENT / name), target / name)
 
 
 def main():
@@ -55,12 +74,12 @@ def main():
     from_machine = {}
     requirements = os.environ["CARREL_REQUIREMENTS"]
     if requirements:
-        if INDEX:
-            drop_indexes(Path(requirements))
+        adapt_requirements(Path(requirements))
         pip(["--requirement", requirements], from_machine)
     if sys.argv[1:]:
         pip(sys.argv[1:], from_machine)
     shutil.move(str(next(ENVIRONMENT.glob("lib/python*/site-packages"))), TMP / "result/_python")
+    keep_wheel_data(TMP / "result/_python/wheel-data")
     (TMP / "result/.machine").write_text("".join(f"{name} {version}\n" for name, version in from_machine.items()))
 
 

@@ -26,7 +26,15 @@ archived <- function(contrib, wanted) {
   if (!is.null(directory)) c(read.dcf(file.path(directory, "DESCRIPTION"), fields), address)
 }
 
-repositories <- words("CARREL_REPOSITORIES")
+# Replaces "Bioconductor-3.16" with the repositories of that release, in the layout that BiocManager uses.
+expand_bioconductor <- function(address) {
+  if (!startsWith(address, "Bioconductor-")) return(address)
+  if (is.null(getOption("BioC_mirror"))) chooseBioCmirror(ind = 1, local.only = TRUE)
+  file.path(sub("/$", "", getOption("BioC_mirror")), "packages", sub(".*-", "", address),
+    c("bioc", "data/annotation", "data/experiment", "workflows"))
+}
+
+repositories <- unlist(lapply(words("CARREL_REPOSITORIES"), expand_bioconductor))
 if (!length(repositories)) repositories <- setdiff(getOption("repos"), "@CRAN@")
 answering <- character()
 for (contrib in contrib.url(repositories, "source")) {

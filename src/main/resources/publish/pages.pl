@@ -69,7 +69,7 @@ sub answer {
     my ($method, $path) = $request =~ m{^(\S+) /([^\s?]*)} or return refuse($client, '', '400 Bad Request');
     return refuse($client, $method, '405 Method Not Allowed', 'Allow: GET, HEAD') if $method !~ /^(GET|HEAD)$/;
     $path =~ s/%([[:xdigit:]]{2})/chr hex $1/ge;
-    return refuse($client, $method, '404 Not Found') if $path =~ m{(^|/)[./]|\0|^manifest\.json\z};
+    return refuse($client, $method, '404 Not Found') if $path =~ m{(^|/)[./]|\0|^(manifest\.json|carrel\.yaml)\z};
     if ($path eq '') {
         $path = $ENV{CARREL_ENTRY};
         return head($client, '302 Found', 0, 'Location: ./' . escaped($path)) if $path =~ m{/};

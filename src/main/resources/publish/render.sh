@@ -1,10 +1,16 @@
 #!/bin/sh
-# Renders CARREL_ENTRY into result/, where .entry names the first page: render.sh quarto | quarto-shiny | notebook
+# Renders CARREL_ENTRY into result/, where .entry names the first page: render.sh KIND [in-place]
+# With `in-place`, a Shiny document stays in the working directory.
 set -eu
+# Colors would hide the error lines from Diagnosis.
+export NO_COLOR=1
 result=$TMPDIR/result
 name=${CARREL_ENTRY##*/}
 
 case $1 in
+rmarkdown)
+    exec Rscript "${0%/*}/render.R"
+    ;;
 notebook)
     python3 -m nbconvert --execute --ExecutePreprocessor.kernel_name=python3 --to html --output-dir "$result" "./$CARREL_ENTRY"
     ;;
@@ -14,10 +20,11 @@ quarto)
     quarto render --output-dir _carrel
     cp -R _carrel/. "$result"
     ;;
-quarto-shiny)
+quarto-shiny | quarto-python-shiny)
     quarto render "./$CARREL_ENTRY"
-    cp -Rp . "$result"
-    echo "$CARREL_ENTRY" >"$result/.entry"
+    [ "${2:-}" = in-place ] || cp -Rp . "$result"
+    # For Python, Quarto generates an ordinary Shiny app beside the document.
+    if [ "$1" = quarto-shiny ]; then echo "$CARREL_ENTRY"; else echo "${CARREL_ENTRY%"$name"}app.py"; fi >"$result/.entry"
     exit
     ;;
 esac

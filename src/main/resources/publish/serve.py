@@ -4,14 +4,19 @@ CARREL_ENTRY is a file or a module, perhaps with `:object` behind it. The gatewa
 path, and names it in X-Forwarded-Prefix.
 """
 
+from __future__ import annotations
+
 import importlib
 import importlib.metadata
 import importlib.util
+import inspect
 import os
 import runpy
 import site
 import socket
 import sys
+from pathlib import Path
+from typing import Any
 
 KIND, SOCKET, PREFIX = sys.argv[1:]
 ENTRY = os.environ["CARREL_ENTRY"]
@@ -19,11 +24,23 @@ OBJECTS = ("app", "application", "demo")
 FACTORIES = ("create_app", "make_app")
 
 
-def load():
+def module_name() -> str:
+    return ENTRY.partition(":")[0].removesuffix(".py").replace("/", ".")
+
+
+def load() -> Any:
+    return find_app(vars(importlib.import_module(module_name())))
+
+
+def run_as_main() -> dict[str, Any]:
+    """Runs the app as `python app.py` does, including the code below `if __name__ == "__main__"`."""
+    return runpy.run_module(module_name(), run_name="__main__", alter_sys=True)
+
+
+def find_app(variables: dict[str, Any]) -> Any:
     name, _, attribute = ENTRY.partition(":")
-    module = importlib.import_module(name.removesuffix(".py").replace("/", "."))
     for candidate in [attribute] if attribute else OBJECTS + FACTORIES:
-        found = getattr(module, candidate, None)
+        found = variables.get(candidate)
         if found is not None:
             return found() if candidate in FACTORIES else found
     sys.exit(f"Error: {name} has no object named {attribute or 'app'}; set the entrypoint to module:object")
@@ -71,16 +88,38 @@ def asgi(app):
     uvicorn.run(forwarded, uds=SOCKET, forwarded_allow_ips="*", access_log=False)
 
 
-def dash():
-    os.environ.setdefault("DASH_REQUESTS_PATHNAME_PREFIX", PREFIX + "/")
-    os.environ.setdefault("DASH_ROUTES_PATHNAME_PREFIX", "/")
-    app = load()
-    wsgi(getattr(app, "server", app))
+def dash() -> None:
+    from dash import Dash
+
+    # An import would have to list this directory, which a session may not do.
+    spec = importlib.util.spec_from_file_location("carrel_dash", os.path.dirname(__file__) + "/carrel_dash.py")
+    carrel_dash = importlib.util.module_from_spec(spec)
+    spec.loader.exec_module(carrel_dash)
+    apps = carrel_dash.set_prefix(PREFIX)
+
+    def serve(app: Any, *_: Any, **__: Any) -> None:
+        for created in apps:
+            if created.server:
+                carrel_dash.adapt(created, PREFIX)
+        wsgi(getattr(app, "server", app))
+
+    # Many apps call this without checking __name__, and it would listen on a port.
+    Dash.run = Dash.run_server = lambda *_, **__: None
+    variables = vars(importlib.import_module(module_name()))
+    if not apps and ":" not in ENTRY and not any(name in variables for name in FACTORIES):
+        Dash.run = Dash.run_server = serve
+        variables = run_as_main()
+    serve(find_app({"app": apps[-1] if apps else None, **variables}))
+
+
+def flask() -> None:
+    if importlib.util.find_spec("flask"):
+        # As with `flask run`, a call of app.run() must not listen on a port.
+        importlib.import_module("flask").Flask.run = lambda *_, **__: None
+    wsgi(load())
 
 
 def shiny():
-    from pathlib import Path
-
     from shiny import express
 
     is_express = ":" not in ENTRY and express.is_express_app(script(), ".")
@@ -91,9 +130,34 @@ def gradio():
     import fastapi
     import gradio
 
-    # apps call it as they do on their author's computer, where it takes a port and stays
-    gradio.Blocks.launch = lambda *_, **__: None
-    asgi(gradio.mount_gradio_app(fastapi.FastAPI(), load(), path="/", root_path=PREFIX))
+    launch_signature = inspect.signature(gradio.Blocks.launch)
+    supported = set(inspect.signature(gradio.mount_gradio_app).parameters) - {"server_name", "server_port", "root_path"}
+
+    def launch(blocks: Any, *arguments: Any, **keywords: Any) -> None:
+        options = {**dict(zip(list(launch_signature.parameters)[1:], arguments)), **keywords}
+        # Gradio 6 still accepts a theme and styles in Blocks(), but only its own launch() applies them.
+        for name in supported - set(options):
+            if getattr(blocks, "_deprecated_" + name, None) is not None:
+                options[name] = getattr(blocks, "_deprecated_" + name)
+        ignored = sorted(set(options) - supported)
+        if "auth" in ignored and options["auth"]:
+            sys.exit("Error: this Gradio version cannot check the app's own password here; upgrade Gradio")
+        if ignored:
+            print("Carrel ignores these arguments of launch():", ", ".join(ignored))
+        passed = {name: value for name, value in options.items() if name in supported}
+        asgi(gradio.mount_gradio_app(fastapi.FastAPI(), blocks, path="/", root_path=PREFIX, **passed))
+        sys.exit()
+
+    # The real method would listen on a port. Its arguments include the app's password and theme.
+    gradio.Blocks.launch = launch
+    is_package = os.path.isdir(module_name().replace(".", "/")) and not os.path.isfile(script())
+    launch(load() if is_package else find_app(run_as_main()))
+
+
+def marimo() -> None:
+    from marimo import create_asgi_app
+
+    asgi(create_asgi_app().with_app(path="", root=script()).build())
 
 
 def streamlit():
@@ -111,19 +175,48 @@ def streamlit():
     runpy.run_module("streamlit", run_name="__main__")
 
 
-def bokeh(handlers="bokeh.command.util"):
-    # pages would ask for the scripts above the prefix
-    os.environ.setdefault("BOKEH_RESOURCES", "inline")
+def bokeh() -> None:
+    from bokeh.command.util import build_single_handler_application
+
+    serve_bokeh({"/": build_single_handler_application(bokeh_source())}, [])
+
+
+def panel() -> None:
+    from panel.io import application, server
+
+    def serve(panels: Any, **options: Any) -> None:
+        if any(value for name, value in options.items() if "auth" in name):
+            sys.exit("Error: Carrel cannot use the sign-in options of panel.serve(); remove them")
+        apps = application.build_applications(panels, title=options.get("title"))
+        serve_bokeh({"/": next(iter(apps.values())), **apps}, server.get_static_routes(options.get("static_dirs") or {}))
+
+    source = Path(script()).read_bytes() if os.path.isfile(script()) else b""
+    if b".servable(" not in source and (b".serve(" in source or b".show(" in source):
+        # Both calls end in this function, which would listen on a port.
+        server.get_server = serve
+        run_as_main()
+    serve_bokeh({"/": application.build_single_handler_application(bokeh_source())}, server.get_static_routes({}))
+
+
+def bokeh_source() -> str:
+    """With main.py, the whole directory is the app, including its templates, theme and hooks."""
+    return os.path.dirname(os.path.abspath(script())) if os.path.basename(script()) == "main.py" else script()
+
+
+def serve_bokeh(apps: dict[str, Any], patterns: list[Any]) -> None:
     from bokeh.server.server import BaseServer
     from bokeh.server.tornado import BokehTornado
-    from tornado import httpserver, ioloop, netutil
+    from tornado import httpserver, ioloop, netutil, web
 
-    app = importlib.import_module(handlers).build_single_handler_application(script())
+    if apps["/"].static_path:
+        # Templates refer to these files by the name that the directory had on the author's computer.
+        patterns.append((r"/(?!static/)[^/]+/static/(.*)", web.StaticFileHandler, {"path": apps["/"].static_path}))
     # the gateway has checked the origin
-    routes = BokehTornado({"/": app}, extra_websocket_origins=["*"])
+    routes = BokehTornado(apps, extra_websocket_origins=["*"], extra_patterns=patterns)
     server = httpserver.HTTPServer(routes, xheaders=True)
     server.add_socket(netutil.bind_unix_socket(SOCKET, mode=0o660))
     BaseServer(ioloop.IOLoop.current(), routes, server).run_until_shutdown()
+    sys.exit()
 
 
 def voila():
@@ -143,18 +236,26 @@ def main():
     # for its user, and for the group of its directory, which is the gateway's
     os.umask(0o007)
     sys.path[0] = os.getcwd()
+    sys.argv = [script()]
+    if KIND in ("bokeh", "panel"):
+        # Otherwise, pages would ask for their scripts above the prefix.
+        os.environ.setdefault("BOKEH_RESOURCES", "inline")
+    # The main file imports its neighbors, and a project with a src directory imports its own package.
+    sys.path += [os.path.abspath(path) for path in (os.path.dirname(module_name().replace(".", "/")), "src")]
     # reads the .pth files there, which PYTHONPATH doesn't
-    site.addsitedir(os.environ["PYTHONPATH"])
+    for directory in filter(None, os.environ.get("PYTHONPATH", "").split(":")):
+        site.addsitedir(directory)
     {
-        "wsgi": lambda: wsgi(load()),
+        "wsgi": flask,
         "asgi": lambda: asgi(load()),
         "dash": dash,
         "shiny": shiny,
         "gradio": gradio,
+        "marimo": marimo,
         "streamlit": streamlit,
         "voila": voila,
         "bokeh": bokeh,
-        "panel": lambda: bokeh("panel.io.application"),
+        "panel": panel,
     }[KIND]()
 
 

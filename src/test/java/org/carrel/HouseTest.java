@@ -49,7 +49,7 @@ class HouseTest {
             Map.entry("auth", Set.of("outbound", "store", "file", "domain", "api", "http", "port", "config")),
             Map.entry("telemetry", Set.of("domain", "api", "http", "port")),
             Map.entry("ledger", Set.of("file", "domain", "api", "http", "port")),
-            Map.entry("config", Set.of("file", "age", "domain", "trust", "api", "http", "port")),
+            Map.entry("config", Set.of("bundle", "file", "age", "domain", "trust", "api", "http", "port")),
             Map.entry("cluster", Set.of("file", "domain", "api", "http", "port", "config")),
             Map.entry(
                     "agent", Set.of("file", "domain", "api", "http", "port", "launch", "kind", "telemetry", "config")),
@@ -68,7 +68,7 @@ class HouseTest {
             Map.entry("notify", Set.of("outbound", "config", "domain", "api", "port")),
             Map.entry("notice", Set.of("store", "file", "domain", "api", "port")),
             Map.entry("course", Set.of("store", "file", "domain", "api", "port")),
-            Map.entry("publish", Set.of("store", "file", "domain", "api", "http", "port", "launch")),
+            Map.entry("publish", Set.of("bundle", "store", "file", "domain", "api", "http", "port", "launch")),
             Map.entry("mail", Set.of("outbound", "api", "file", "domain", "config")),
             Map.entry("backup", Set.of("file", "domain", "age", "api", "port")),
             Map.entry("cli", Set.of("outbound", "file", "api", "age", "backup")),

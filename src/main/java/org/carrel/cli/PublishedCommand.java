@@ -17,7 +17,7 @@ import org.carrel.api.PublishedPermissions;
 import org.carrel.api.PublishedPermissionsRequest;
 import org.carrel.api.PublishedSummary;
 import org.carrel.api.PublishedVersion;
-import org.carrel.cli.bundle.BundleKind;
+import org.carrel.bundle.BundleKind;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

@@ -42,6 +42,8 @@ final class AppReader {
             "kind",
             "path",
             "command",
+            "framework",
+            "entrypoint",
             "source",
             "revision",
             "prepare",
@@ -142,7 +144,7 @@ final class AppReader {
                 .or(() -> contained && !section.has("kind") ? kinds.only(KindTrait.RUNS_ANY_IMAGE) : Optional.empty());
         Optional<String> path = section.file("path", base).map(Path::toString).or(given::path);
         List<String> command = section.words("command");
-        String title = title(id, section);
+        String title = section.value("title", AppReader::title).or(given::title).orElseGet(() -> titleOf(id));
         String description = description(section);
         Optional<String> category = category(section);
         ResourceReader resources = ResourceReader.read(section, DEFAULT_DEMAND);
@@ -158,14 +160,18 @@ final class AppReader {
                 .embeddedIn(sites(section, kind))
                 .managedBy(
                         new HashSet<>(section.list("managers", AppReader::group).orElse(List.of())));
-        Map<String, String> environment = environment(section);
+        boolean isDetected = command.isEmpty()
+                && !contained
+                && kind.stream().allMatch(it -> kinds.has(it, KindTrait.DETECTS_FRAMEWORKS));
+        Map<String, String> environment =
+                FrameworkReader.read(section, isDetected).addedTo(environment(section));
         App.Where where = new App.Where(
                 Labels.read(section, "needs"),
                 section.has("files") ? Optional.of(section.flag("files")) : Optional.empty());
         Optional<Service> service = service(id, section, base);
         Optional<Source> source = SourceReader.read(section, base);
         Launching launching = new LaunchingReader(section, kinds, kind, service.isPresent())
-                .read(Launching.ORDINARY.by(start(section, kind, service.isPresent())), command);
+                .read(Launching.ORDINARY.by(start(section, kind, service.isPresent())), command, environment);
         Optional<Attachment> attachment = AttachmentReader.read(section, kinds, kind, service.isPresent());
         Optional<Container> container = containers.read(section);
         for (String key : List.of("rserver", "install"))
@@ -453,8 +459,8 @@ final class AppReader {
     }
 
     /// @param path absolute
-    record Given(Optional<KindId> kind, Optional<String> path) {
-        static final Given NOTHING = new Given(Optional.empty(), Optional.empty());
+    record Given(Optional<KindId> kind, Optional<String> path, Optional<String> title) {
+        static final Given NOTHING = new Given(Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     private KindId kind(String word) {

@@ -6,10 +6,15 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.carrel.bundle.DirectoryManifest;
 import org.carrel.config.AppReader.Given;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
@@ -18,9 +23,8 @@ import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.KindTrait;
 import org.carrel.port.ShinyFiles;
 
-/// Directories dropped into the apps directory. One that holds something for Shiny is a Shiny app; a `carrel.yaml`
-/// inside gives title and the rest, or makes another kind of it. Directories are looked at one by
-/// one: a bad one spoils no other.
+/// The directories in the apps directory. The files of each decide which kind of app it is, and an optional
+/// `carrel.yaml` holds its settings. An error in one directory does not affect the others.
 final class AppsDirectory {
     private static final String FRAGMENT = "carrel.yaml";
     private static final int LOOKED_AT_MOST = 1_000;
@@ -44,20 +48,34 @@ final class AppsDirectory {
     List<Found> scan(Set<AppId> taken, SettingsReport.Collector findings) {
         List<Found> all = new ArrayList<>();
         findings.addFile(directory);
-        for (Path child : children(findings)) {
+        Map<AppId, Path> claimed = new HashMap<>();
+        // A directory whose name is already a valid app name keeps that name.
+        List<Path> children = children(findings).stream()
+                .sorted(Comparator.comparing(
+                        child -> !AppId.isWellFormed(child.getFileName().toString())))
+                .toList();
+        for (Path child : children) {
             String name = child.getFileName().toString();
             if (!looksLikeAnApp(child)) {
                 findings.warning(
                         SourcePosition.of(child.toString()),
-                        "this directory is not an app: it contains neither " + ShinyFiles.WANTED + ", nor " + FRAGMENT);
+                        "this directory is not an app: it contains no Shiny app, Python web app, plumber.R,"
+                                + " document, notebook, index.html or " + FRAGMENT);
                 continue;
             }
             Optional<AppId> id = id(name, child, findings);
             if (id.isEmpty()) continue;
-            if (taken.contains(id.get()))
+            Path other = claimed.putIfAbsent(id.get(), child);
+            if (other != null)
+                findings.error(
+                        SourcePosition.of(child.toString()),
+                        "the app name " + id.get() + " is already used by " + other
+                                + "; rename one of the directories");
+            else if (taken.contains(id.get()))
                 findings.warning(
                         SourcePosition.of(child.toString()),
-                        "this directory is ignored, because the settings file already defines an app named " + name);
+                        "this directory is ignored, because the settings file already defines an app named "
+                                + id.get());
             else all.add(new Found(id.get(), app(id.get(), child, findings)));
         }
         return all;
@@ -69,10 +87,22 @@ final class AppsDirectory {
         for (Path child : children(new SettingsReport.Collector())) {
             text.append(child.getFileName()).append('\n');
             text.append(stamp(child.resolve(FRAGMENT)));
-            for (Path file : ShinyFiles.deciding(child))
+            for (Path file : decidingFiles(child))
                 text.append(file.getFileName()).append(' ').append(stamp(file));
         }
         return text.toString();
+    }
+
+    /// This runs every second, so the directory of an ordinary Shiny app is not listed.
+    private static List<Path> decidingFiles(Path child) {
+        List<Path> shiny = ShinyFiles.deciding(child);
+        boolean isCode = shiny.stream()
+                .anyMatch(file -> file.toString().toLowerCase(Locale.ROOT).endsWith(".r"));
+        return isCode
+                ? shiny
+                : Stream.concat(shiny.stream(), DirectoryManifest.relevantFiles(child).stream())
+                        .distinct()
+                        .toList();
     }
 
     /// Time, size and inode of a file; `-` when there is none.
@@ -95,7 +125,9 @@ final class AppsDirectory {
             own.error(
                     new SectionReader(tree, "", own).keyWhere("path"),
                     "`path` cannot be set in this file; the app's path is the directory that contains the file");
-        Given given = new Given(kind(child, tree), Optional.of(child.toString()));
+        Optional<String> title = Optional.of(child.getFileName().toString())
+                .filter(name -> !name.equals(id.value()) && name.length() <= 80 && name.matches("\\P{Cc}+"));
+        Given given = new Given(kind(child, tree), Optional.of(child.toString()), title);
         Optional<App> app = own.hasErrors()
                 ? Optional.empty()
                 : new AppReader(kinds, hosts, containers).read(id, new SectionReader(tree, "", own), child, given);
@@ -108,15 +140,12 @@ final class AppsDirectory {
     }
 
     private static Optional<AppId> id(String name, Path child, SettingsReport.Collector findings) {
-        try {
-            return Optional.of(new AppId(name));
-        } catch (IllegalArgumentException wrong) {
+        Optional<AppId> id = AppId.nearest(name);
+        if (id.isEmpty())
             findings.error(
                     SourcePosition.of(child.toString()),
-                    "the directory name is not a valid app name; use 1 to 40"
-                            + " characters (a-z, 0-9, _ and -), starting with a letter or digit");
-            return Optional.empty();
-        }
+                    "the directory name must contain a letter from a to z or a digit; rename the directory");
+        return id;
     }
 
     private List<Path> children(SettingsReport.Collector findings) {
@@ -155,18 +184,22 @@ final class AppsDirectory {
     }
 
     private static boolean looksLikeAnApp(Path child) {
-        return ShinyFiles.in(child).kind() != ShinyFiles.Kind.NONE || Files.exists(child.resolve(FRAGMENT));
+        return ShinyFiles.in(child).kind() != ShinyFiles.Kind.NONE
+                || Files.exists(child.resolve(FRAGMENT))
+                || DirectoryManifest.isApp(child);
     }
 
     /// What the files say where the fragment doesn't. A document beside an image is about it, and not what it runs.
     private Optional<KindId> kind(Path child, SettingsTree.Fields fragment) {
+        if (FrameworkReader.KEYS.stream().anyMatch(key -> fragment.get(key).isPresent()))
+            return kinds.only(KindTrait.DETECTS_FRAMEWORKS);
         boolean shiny = switch (ShinyFiles.in(child).kind()) {
             case CODE -> true;
-            // Quarto's too: who starts it is told what to do instead
-            case DOCUMENT, QUARTO ->
+            case DOCUMENT ->
                 fragment.get("image").isEmpty() && fragment.get("container").isEmpty();
-            case NONE -> false;
+            case QUARTO, NONE -> false;
         };
-        return shiny ? kinds.only(KindTrait.RUNS_SHINY_FILES) : Optional.empty();
+        if (shiny) return kinds.only(KindTrait.RUNS_SHINY_FILES);
+        return DirectoryManifest.isApp(child) ? kinds.only(KindTrait.DETECTS_FRAMEWORKS) : Optional.empty();
     }
 }

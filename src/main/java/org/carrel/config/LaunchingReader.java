@@ -2,6 +2,7 @@ package org.carrel.config;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.app.Launching;
 import org.carrel.domain.app.Warm;
@@ -29,7 +30,7 @@ final class LaunchingReader {
 
     /// @param launching what else is known of it
     /// @param command of the app
-    Launching read(Launching launching, List<String> command) {
+    Launching read(Launching launching, List<String> command, Map<String, String> environment) {
         Optional<Warm> warm = section.section("warm").flatMap(this::warm);
         if (section.has("warm")) fits("warm", "cannot start before Carrel knows who the user is");
         int seats = section.number("seats", 1, Launching.SEATS_MOST, 1);
@@ -40,6 +41,9 @@ final class LaunchingReader {
                         "seats",
                         "cannot be used with `{prefix}` in the command, because each"
                                 + " user of a shared session has a different URL path");
+            if (environment.values().stream().anyMatch(value -> value.contains(PREFIX)))
+                section.warning(
+                        "seats", "does not work with `{prefix}` in `env`, because each user has a different URL path");
         }
         return warm.map(launching::with).orElse(launching).withSeats(seats);
     }

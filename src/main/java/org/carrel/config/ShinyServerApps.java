@@ -118,14 +118,19 @@ final class ShinyServerApps {
         Path last = path.getFileName();
         Optional<AppId> id = AppId.nearest(address.isEmpty() && last != null ? last.toString() : address)
                 .map(wanted -> wanted.unlike(written));
-        Optional<String> obstacle = obstacle(path, id);
+        Optional<String> obstacle = obstacle(id);
         if (id.isEmpty() || obstacle.isPresent()) {
             note(said, path + " was not imported: " + obstacle.orElse(""));
             return;
         }
         written.add(id.get());
         yaml.open(id.get().value());
-        yaml.value("kind", "shiny");
+        yaml.value(
+                "kind",
+                switch (ShinyServerSite.programIn(path)) {
+                    case SHINY, NONE -> "shiny";
+                    case PYTHON, QUARTO -> "web";
+                });
         yaml.value("path", path.toString());
         if (!open) audience(scope);
         room(scope, open);
@@ -136,21 +141,13 @@ final class ShinyServerApps {
         yaml.close();
     }
 
-    private Optional<String> obstacle(Path path, Optional<AppId> id) {
+    private Optional<String> obstacle(Optional<AppId> id) {
         if (written.size() == SettingsReader.APPS_MOST)
             return Optional.of("Carrel supports at most " + SettingsReader.APPS_MOST + " apps");
         if (id.isEmpty())
             return Optional.of("an app name must contain letters or digits; add the"
                     + " app to the `apps` section under a valid name");
-        return switch (ShinyServerSite.programIn(path)) {
-            case PYTHON ->
-                Optional.of("it is a Shiny for Python app; add it with `kind: web` and"
-                        + " `command: [shiny, run, --port, \"{port}\", app.py]`");
-            case QUARTO ->
-                Optional.of("it is a Quarto document; add it with `kind: web` and `command:"
-                        + " [quarto, serve, FILE.qmd, --port, \"{port}\", --no-browser]`");
-            case SHINY, NONE -> Optional.empty();
-        };
+        return Optional.empty();
     }
 
     /// How many share one R, and how many there may be where the file says it.

@@ -36,6 +36,8 @@ public final class JupyterDriver implements KindDriver {
 
     static final String CONFIGURATION = "jupyter_config.py";
 
+    private static final String HOME_SETUP =
+            String.join("", OwnFiles.read("/jupyter/", List.of("home.py")).values());
     private static final Duration PATIENCE = Duration.ofSeconds(5);
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -86,7 +88,10 @@ public final class JupyterDriver implements KindDriver {
     public Plan plan(App app, Site site) {
         String socket = KindDriver.socketOf(site);
         Map<String, String> environment = new TreeMap<>(app.environment());
-        installedPrograms.rLibrary().ifPresent(library -> environment.putIfAbsent("R_LIBS", library));
+        // R installs into its first library, so the personal one comes first. R expands %p and %v (?.libPaths).
+        installedPrograms
+                .rLibrary()
+                .ifPresent(library -> environment.putIfAbsent("R_LIBS_USER", "~/R/%p-library/%v:" + library));
         // a kernel's sockets are named below it, and such a name may have 107 bytes: so it lies where paths are short
         environment.put(
                 "JUPYTER_RUNTIME_DIR", Path.of(socket).resolveSibling("j").toString());
@@ -129,9 +134,10 @@ public final class JupyterDriver implements KindDriver {
     /// were theirs, but for few names. A setting that a version doesn't know does no harm, but for the socket:
     /// without it nobody would ever find the server.
     private static String configuration(App app, Site site, String socket) {
-        String directory = app.directory().map(JupyterDriver::python).orElse("__import__('os').path.expanduser('~')");
-        return """
-                import sys
+        String directory = "root_directory(%s, %s)"
+                .formatted(python(app.directory().orElse("")), python(app.id().value()));
+        return HOME_SETUP
+                + """
                 from traitlets.config import Application
                 running = type(Application.instance())
                 if not hasattr(running, 'sock'):
@@ -159,6 +165,7 @@ public final class JupyterDriver implements KindDriver {
                 server.quit_button = False
                 setattr(server, 'notebook_dir' if classic else 'root_dir', %s)
                 c.KernelManager.transport = 'ipc'
+                create_r_libraries()
                 """.formatted(python(site.secret().value()), python(site.prefix() + "/"), python(socket), directory)
                 + framing(app);
     }

@@ -162,9 +162,7 @@ public final class ShinyDriver implements KindDriver {
     }
 
     private static String quarto(Path document) {
-        return document + " is a Quarto document, which must be served by the `quarto`"
-                + " program; set `kind: web` and `command: [quarto, serve, " + document.getFileName()
-                + ", --host, 127.0.0.1, --port, \"{port}\", --no-browser]`";
+        return document + " is a Quarto document; set `kind: web`, without a `command`";
     }
 
     private static String closed(Path path) {

@@ -3,12 +3,13 @@ package org.carrel.kind;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.carrel.domain.app.App;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.KindTrait;
@@ -16,12 +17,15 @@ import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.PortRelay;
+import org.carrel.port.FrameworkLauncher;
 
 /// Any command that serves HTTP where it is told to: `{socket}`, the path of a unix socket, or `{port}`, a port of
 /// loopback; `{prefix}` becomes `/s/<id>`, for programs that make absolute links. A socket is reached by nobody but
 /// its session and the gateway. A port is reached by every user of the machine: so where users are kept apart, a
 /// program that wants a port gets a network of its own, and the launcher carries a socket to it; see
 /// `docs/adr/0006`. The same for what comes in a container, where no command means the image's own.
+///
+/// For any other app without a command, `FrameworkLauncher` derives the command from the app's files.
 public final class WebDriver implements KindDriver {
     public static final KindId ID = new KindId("web");
 
@@ -30,14 +34,16 @@ public final class WebDriver implements KindDriver {
     static final String PREFIX = "{prefix}";
 
     private final InstalledPrograms installedPrograms;
+    private final FrameworkLauncher frameworks;
     private final boolean apart;
 
     /// @param apart every user's sessions have a uid of their own
-    public WebDriver(boolean apart) {
-        this(InstalledPrograms.ofThisMachine(), apart);
+    public WebDriver(FrameworkLauncher frameworks, boolean apart) {
+        this(InstalledPrograms.ofThisMachine(), frameworks, apart);
     }
 
-    WebDriver(InstalledPrograms installedPrograms, boolean apart) {
+    WebDriver(InstalledPrograms installedPrograms, FrameworkLauncher frameworks, boolean apart) {
+        this.frameworks = frameworks;
         this.installedPrograms = installedPrograms;
         this.apart = apart;
     }
@@ -49,7 +55,11 @@ public final class WebDriver implements KindDriver {
 
     @Override
     public Set<KindTrait> traits() {
-        return Set.of(KindTrait.STARTS_FOR_ANYBODY, KindTrait.FITS_IN_CONTAINERS, KindTrait.RUNS_ANY_IMAGE);
+        return Set.of(
+                KindTrait.STARTS_FOR_ANYBODY,
+                KindTrait.FITS_IN_CONTAINERS,
+                KindTrait.RUNS_ANY_IMAGE,
+                KindTrait.DETECTS_FRAMEWORKS);
     }
 
     @Override
@@ -59,22 +69,34 @@ public final class WebDriver implements KindDriver {
 
     @Override
     public Listening listening(App app) {
-        return uses(app, SOCKET) || apart || app.isContained() ? Listening.SOCKET : Listening.PORT;
+        return isDetected(app) || uses(app, SOCKET) || apart || app.isContained() ? Listening.SOCKET : Listening.PORT;
     }
 
     @Override
     public Plan plan(App app, Site site) {
+        if (!isDetected(app)) return plan(app, site, Map.of());
+        return switch (frameworks.prepare(app, Path.of(app.directory().orElseThrow()), Path.of(site.baseDirectory()))) {
+            case FrameworkLauncher.Ready(var command, var environment, var scripts) ->
+                plan(app.withCommand(command).with(environment), site, scripts);
+            case FrameworkLauncher.Unavailable(var reason) -> throw new IllegalArgumentException(reason);
+        };
+    }
+
+    private static boolean isDetected(App app) {
+        return app.command().isEmpty() && !app.isContained() && app.directory().isPresent();
+    }
+
+    private Plan plan(App app, Site site, Map<String, String> files) {
         OptionalInt own = ownPort(app);
-        List<String> argv = new ArrayList<>();
-        for (String word : app.command()) {
-            String filled = filled(word, site);
-            argv.add(own.isPresent() ? filled.replace(PORT, Integer.toString(own.getAsInt())) : filled);
-        }
+        UnaryOperator<String> fill =
+                text -> filled(own.isPresent() ? text.replace(PORT, Integer.toString(own.getAsInt())) : text, site);
+        Map<String, String> environment = new HashMap<>(app.environment());
+        environment.replaceAll((_, value) -> fill.apply(value));
         return new Plan(
-                argv,
-                app.environment(),
+                app.command().stream().map(fill).toList(),
+                environment,
                 app.directory().orElse(""),
-                Map.of(),
+                files,
                 List.of(),
                 // a page that asks for something more, or isn't there, is an answer too; a server's own failure isn't
                 new Probe.Get("/", 200, 499),
@@ -100,10 +122,16 @@ public final class WebDriver implements KindDriver {
 
     @Override
     public Optional<String> obstacle(App app) {
+        if (isDetected(app))
+            return switch (frameworks.prepare(app, Path.of(app.directory().orElseThrow()), Path.of(""))) {
+                case FrameworkLauncher.Ready _ -> Optional.empty();
+                case FrameworkLauncher.Unavailable(var reason) -> Optional.of(reason);
+            };
         if (app.command().isEmpty() && !app.isContained())
-            return Optional.of("the setting `command` is missing; set it to the program that starts the app");
+            return Optional.of("the setting `command` is missing; set it to the program that starts the app,"
+                    + " or set `path` to the app's directory");
         if (!uses(app, SOCKET) && !uses(app, PORT) && !app.isContained())
-            return Optional.of("the setting `command` must contain {socket} or {port},"
+            return Optional.of("the setting `command` or `env` must contain {socket} or {port},"
                     + " so that Carrel can tell the app where to listen");
         if (uses(app, SOCKET) && uses(app, PORT))
             return Optional.of("the setting `command` contains both {socket} and {port}; use only one of them");
@@ -119,8 +147,11 @@ public final class WebDriver implements KindDriver {
         return there ? Optional.empty() : Optional.of("the program " + program + " was not found or is not executable");
     }
 
+    /// The environment decides only if the command does not say where to listen.
     private static boolean uses(App app, String place) {
-        return app.command().stream().anyMatch(word -> word.contains(place));
+        boolean isInCommand = app.command().stream().anyMatch(word -> word.contains(SOCKET) || word.contains(PORT));
+        return (isInCommand ? app.command() : app.environment().values())
+                .stream().anyMatch(word -> word.contains(place));
     }
 
     @Override

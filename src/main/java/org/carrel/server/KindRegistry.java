@@ -22,6 +22,7 @@ import org.carrel.kind.RserveDriver;
 import org.carrel.kind.ShinyDriver;
 import org.carrel.kind.WebDriver;
 import org.carrel.launch.Launcher;
+import org.carrel.publish.build.DirectoryLauncher;
 
 /// The plug-ins of this program, named one by one: what isn't in this list isn't in the program.
 public final class KindRegistry {
@@ -37,7 +38,7 @@ public final class KindRegistry {
                 new JupyterDriver(),
                 new RStudioDriver(keys, apart),
                 new RserveDriver(),
-                new WebDriver(apart))) kinds.put(kind.id(), kind);
+                new WebDriver(new DirectoryLauncher(), apart))) kinds.put(kind.id(), kind);
         traits = new AppKinds(kinds.values().stream().collect(Collectors.toMap(KindDriver::id, KindDriver::traits)));
     }
 

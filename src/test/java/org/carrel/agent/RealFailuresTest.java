@@ -23,6 +23,7 @@ import org.carrel.kind.ShinyDriver;
 import org.carrel.kind.WebDriver;
 import org.carrel.kind.WithoutPrograms;
 import org.carrel.port.Begun;
+import org.carrel.publish.build.DirectoryLauncher;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
@@ -86,7 +87,7 @@ class RealFailuresTest {
     void an_app_that_never_answers_is_stopped_in_time_and_shows_what_it_did_instead() throws Exception {
         bench.app(
                 "mute",
-                new WebDriver(false),
+                new WebDriver(new DirectoryLauncher(), false),
                 Optional.empty(),
                 SHORT,
                 "sh",
@@ -102,7 +103,14 @@ class RealFailuresTest {
 
     @Test
     void nobody_on_the_port_of_an_app_is_no_stranger() throws Exception {
-        bench.app("deaf", new WebDriver(false), Optional.empty(), SHORT, "sh", "-c", "sleep 60; : {port}");
+        bench.app(
+                "deaf",
+                new WebDriver(new DirectoryLauncher(), false),
+                Optional.empty(),
+                SHORT,
+                "sh",
+                "-c",
+                "sleep 60; : {port}");
         try (Agent agent = bench.open()) {
             assertThat(bench.failure(agent, "ada", "deaf").cause())
                     .isEqualTo("the app was not ready within 6 s: the app is not listening for connections");
@@ -139,7 +147,13 @@ class RealFailuresTest {
     void a_wrong_directory_is_named_before_a_start_and_when_it_went_away_since() throws Exception {
         Path empty = Files.createDirectory(root.resolve("empty"));
         bench.app("desk", new ShinyDriver(false), Optional.of(empty), PATIENT);
-        bench.app("lost", new WebDriver(false), Optional.of(root.resolve("lost")), PATIENT, "true", "{socket}");
+        bench.app(
+                "lost",
+                new WebDriver(new DirectoryLauncher(), false),
+                Optional.of(root.resolve("lost")),
+                PATIENT,
+                "true",
+                "{socket}");
         try (Agent agent = bench.open()) {
             assertThat(bench.begin(agent, "ada", "desk"))
                     .isEqualTo(new Begun.Impossible("wrong directory: " + empty
@@ -154,7 +168,7 @@ class RealFailuresTest {
     void an_app_that_floods_its_log_keeps_running_and_its_log_stays_bounded() throws Exception {
         bench.app(
                 "flood",
-                new WebDriver(false),
+                new WebDriver(new DirectoryLauncher(), false),
                 Optional.empty(),
                 PATIENT,
                 "sh",
@@ -188,7 +202,7 @@ class RealFailuresTest {
                 RealBench small = new RealBench(disk.at().resolve("state"))) {
             small.app(
                     "serve",
-                    new WebDriver(false),
+                    new WebDriver(new DirectoryLauncher(), false),
                     Optional.empty(),
                     PATIENT,
                     "perl",
@@ -224,7 +238,7 @@ class RealFailuresTest {
             small.diskReserve = 0;
             small.app(
                     "serve",
-                    new WebDriver(false),
+                    new WebDriver(new DirectoryLauncher(), false),
                     Optional.empty(),
                     PATIENT,
                     "perl",
@@ -266,7 +280,7 @@ class RealFailuresTest {
             small.diskReserve = 0;
             small.app(
                     "serve",
-                    new WebDriver(false),
+                    new WebDriver(new DirectoryLauncher(), false),
                     Optional.empty(),
                     PATIENT,
                     "perl",
@@ -289,7 +303,7 @@ class RealFailuresTest {
 
     /// Listens on every port an app is to get, before the app can.
     private static final class PortThief implements KindDriver, AutoCloseable {
-        private final WebDriver web = new WebDriver(false);
+        private final WebDriver web = new WebDriver(new DirectoryLauncher(), false);
         private Optional<ServerSocket> taken = Optional.empty();
 
         @Override

@@ -16,6 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.FrameworkHints;
 import org.carrel.domain.user.UserId;
 import org.carrel.port.AppCatalog.Logo;
 import org.carrel.port.Audit;
@@ -185,7 +186,7 @@ class LiveAppCatalogTest {
         LiveAppCatalog catalogue = open();
         written().file(directory.resolve("apps/geyser/carrel.yaml"), "titel: After\n");
         shiny("another");
-        shiny("Bad_Name");
+        shiny("+++");
         SettingsReport settingsReport = catalogue.reload();
         assertThat(settingsReport.lines())
                 .hasSize(2)
@@ -270,5 +271,45 @@ class LiveAppCatalogTest {
         assertThat(catalogue.find(new AppId("tool")).orElseThrow().obstacle()).hasValue("no R, asked 1");
         now = now.plus(Duration.ofSeconds(2));
         assertThat(catalogue.entries().getFirst().obstacle()).hasValue("no R, asked 2");
+    }
+
+    @Test
+    void a_directory_name_is_converted_but_never_takes_the_name_of_another_app() {
+        written().file("log: plain");
+        List.of("BoxPlotR.shiny", "Geyser", "geyser").forEach(this::shiny);
+        LiveAppCatalog catalog = open();
+        assertThat(ids(catalog)).containsExactly("boxplotr-shiny", "geyser");
+        assertThat(catalog.entries().getFirst().app().title()).isEqualTo("BoxPlotR.shiny");
+        assertThat(catalog.entries().getLast().app().directory()).hasValue(directory + "/apps/geyser");
+        assertThat(catalog.lastProblem().orElseThrow().pretty()).contains("Geyser", "is already used by");
+    }
+
+    @Test
+    void other_frameworks_become_web_apps_but_shared_files_do_not() throws Exception {
+        written().file("log: plain");
+        for (String file : List.of("a/README.Rmd", "b/report.html", "c/server.R", "d/main.py", "e/plumber.R"))
+            written().file(directory.resolve("apps/" + file), "");
+        LiveAppCatalog catalog = open();
+        catalog.reload();
+        assertThat(ids(catalog)).containsExactly("e");
+        written().file(directory.resolve("apps/d/main.py"), "import streamlit");
+        Await.until("the change is noticed", () -> ids(catalog).equals(List.of("d", "e")));
+        assertThat(catalog.entries())
+                .allMatch(entry -> entry.app().kind().value().equals("web"));
+    }
+
+    @Test
+    void framework_and_entrypoint_are_checked() {
+        written()
+                .file("log: plain")
+                .file(directory.resolve("apps/a/carrel.yaml"), "{framework: voila, entrypoint: b.ipynb}")
+                .file(directory.resolve("apps/b/carrel.yaml"), "framework: viola")
+                .file(directory.resolve("apps/c/carrel.yaml"), "{kind: jupyter, entrypoint: b.ipynb}");
+        LiveAppCatalog catalog = open();
+        assertThat(catalog.entries())
+                .map(entry -> FrameworkHints.of(entry.app()))
+                .containsExactly(new FrameworkHints(Optional.of("voila"), Optional.of("b.ipynb")));
+        assertThat(catalog.lastProblem().orElseThrow().pretty())
+                .contains("framework must be one of", "entrypoint can only be used");
     }
 }

@@ -155,7 +155,7 @@ class ShinyServerFileTest {
     }
 
     @Test
-    void what_is_no_app_of_r_or_not_here_is_told() throws Exception {
+    void python_and_quarto_are_imported_and_what_is_missing_is_reported() throws Exception {
         Path site = site("py/app.py", "quarto/index.qmd", "1/2/3/4/5/6/app.R");
         ImportResult importResult = read("""
                 server { run_as shiny; listen 3838;
@@ -165,13 +165,11 @@ class ShinyServerFileTest {
                   location /relative { app_dir apps/mine; }
                   include other.conf; }
                 """.formatted(site));
-        assertThat(importResult.apps()).isZero();
+        assertThat(importResult.apps()).isEqualTo(2);
         assertThat(importResult.settings())
-                .contains("apps-directory: /nowhere/apps")
-                .doesNotContain("apps:");
+                .contains("apps-directory: /nowhere/apps", "kind: web")
+                .doesNotContain("kind: shiny");
         assertThat(importResult.notes().stream().map(Note::toString))
-                .anyMatch(note -> note.contains("/py was not imported: it is a Shiny for Python app"))
-                .anyMatch(note -> note.contains("/quarto was not imported: it is a Quarto document"))
                 .anyMatch(note -> note.contains("/1/2/3/4/5/6 was not scanned"))
                 .anyMatch(note -> note.contains(":3: /nowhere/apps does not exist on this machine"))
                 .anyMatch(note -> note.contains(":4: this `location` block has no apps"))

@@ -81,7 +81,9 @@ class PublishedBuildsTest {
                 Map.of(),
                 Map.of(
                         "requirements.txt", "flask\n./own\n",
-                        "app.py", "import flask, tides\napp = flask.Flask(tides.__name__)\n",
+                        "app.py",
+                                "import flask, tides\napp = flask.Flask(tides.__name__)\n"
+                                        + "import os\nopen(os.environ['JUPYTER_PATH'] + '/tides.txt')\n",
                         "own/pyproject.toml",
                                 "[build-system]\nrequires = []\nbuild-backend = 'b'\nbackend-path = ['.']\n",
                         "own/b.py", """
@@ -89,12 +91,38 @@ class PublishedBuildsTest {
                         def build_wheel(into, *_, **__):
                             with zipfile.ZipFile(into + "/tides-1-py3-none-any.whl", "w") as wheel:
                                 wheel.writestr("tides.py", "")
+                                wheel.writestr("tides-1.data/data/share/jupyter/tides.txt", "")
                                 wheel.writestr("tides-1.dist-info/METADATA", "Metadata-Version: 2.1\\nName: tides\\nVersion: 1")
                                 wheel.writestr("tides-1.dist-info/WHEEL", "Wheel-Version: 1.0\\nRoot-Is-Purelib: true")
                                 wheel.writestr("tides-1.dist-info/RECORD", "")
                             return "tides-1-py3-none-any.whl"
                         """));
         assertThat(ended.error()).isEmpty();
+    }
+
+    @Test
+    void dependencies_come_from_pyproject() throws Exception {
+        PublishClient.Ended ended = publish(
+                "python-api",
+                Map.of(),
+                Map.of("app.py", "", "pyproject.toml", "project.dependencies = ['flask', 'ebb', 'flood>1']"));
+        assertThat(ended.lines())
+                .contains("Reading the dependencies from pyproject.toml.", "Not installed on the server: ebb, flood.");
+        assertThat(ended.error()).contains("could not find a release of ebb");
+    }
+
+    @Test
+    void the_build_paths_of_conda_are_ignored() throws Exception {
+        PublishClient.Ended ended = publish(
+                "python-api",
+                Map.of(),
+                Map.of(
+                        "app.py",
+                        "import flask\napp = flask.Flask('a')\n",
+                        "requirements.txt",
+                        "flask @ file:///D:/bld/flask_1/work\r\n"));
+        assertThat(ended.error()).isEmpty();
+        assertThat(ended.lines()).noneMatch(line -> line.contains("OSError"));
     }
 
     @Test

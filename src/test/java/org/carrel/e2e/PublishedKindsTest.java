@@ -1,7 +1,6 @@
 package org.carrel.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.Page;
@@ -11,9 +10,14 @@ import com.microsoft.playwright.TimeoutError;
 import com.microsoft.playwright.options.FormData;
 import com.microsoft.playwright.options.RequestOptions;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.carrel.api.Json;
+import org.carrel.support.Await;
 import org.carrel.support.Chromium;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
@@ -21,16 +25,15 @@ import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// The scenario `published-kinds`: each kind of app is published to a Carrel that runs as root, and is opened in a
-/// browser, both below a path prefix and on its own origin. By default, only the kinds that Debian has packages for
-/// are tested. `kinds=all python=VERSION` adds the others. For those, install Quarto, and install a Python with the
-/// other frameworks in `/opt/python/VERSION`.
+/// The scenario `published-kinds`: each kind of app is both published and copied into the apps directory. Both apps are
+/// opened in a browser, below a path prefix and on their own origins. The scenario installs the frameworks.
 @Needs({Thing.ROOT, Thing.RMARKDOWN, Thing.CHROMIUM})
 @LongScenario("published-kinds")
 class PublishedKindsTest {
-    private static final String PYTHON = System.getProperty("carrel.python", "");
-    private static final String SHINY_CHUNK = "```{r}\ntextOutput('sum')\n```\n\n";
+
     private static final String NOTEBOOK = """
             {"nbformat": 4, "nbformat_minor": 4,
              "metadata": {"kernelspec": {"name": "python3", "display_name": "Python", "language": "python"}},
@@ -41,11 +44,13 @@ class PublishedKindsTest {
     private static PublishClient client;
     private static Playwright playwright;
     private static Browser browser;
+    private static int appCount;
 
     @BeforeAll
     static void start() throws Exception {
         // no index is asked
-        carrel = RunningCarrel.up("publishing: {users: [ada], cran: /var/empty, pypi: /var/empty}\n");
+        carrel =
+                RunningCarrel.up("publishing: {users: [ada], cran: /var/empty, pypi: /var/empty, start-timeout: 5m}\n");
         client = PublishClient.of(carrel, "ada");
         playwright = Chromium.playwright();
         browser = Chromium.launch(playwright);
@@ -105,13 +110,14 @@ class PublishedKindsTest {
     @Test
     void r_markdown_with_shiny() throws Exception {
         String head = "---\ntitle: A\nruntime: shiny\noutput: {html_document: {mathjax: null}}\n---\n";
-        shows(
+        String app = publish(
                 "rmd-shiny",
                 "b.Rmd",
-                "",
                 Map.of(
                         "a.Rmd", head + "another\n",
                         "b.Rmd", head + "```{r echo=FALSE}\nrenderText(paste('sum', 40 + 2))\n```\n"));
+        opensOne(app, "", page -> page.getByText("sum 42").waitFor());
+        opensOne("copied-" + app, "b.Rmd", page -> page.getByText("sum 42").waitFor());
     }
 
     @Test
@@ -151,81 +157,179 @@ class PublishedKindsTest {
     }
 
     @Test
-    void more_shiny_for_python() throws Exception {
-        showsMore("python-shiny", "shiny.express.app:app_2e_py", "app.py", """
-                from shiny.express import render
+    void shiny_for_python() throws Exception {
+        responds("python-shiny", "shiny.express.app:app_2e_py", "app.py", """
+                from shiny.express import input, render, ui
+                ui.input_action_button("add", "Add one")
                 @render.text
-                def total(): return f"sum {40 + 2}"
+                def total(): return f"sum {41 + input.add()}"
                 """);
     }
 
-    @Test
-    void more_dash() throws Exception {
-        showsMore("python-dash", "app", "app.py", """
+    @ParameterizedTest
+    @ValueSource(strings = {"", "url_base_pathname='/app1/'"})
+    void dash_with_pages(String option) throws Exception {
+        responds("python-dash", "app", "app.py", """
                 import dash
-                app = dash.Dash(__name__)
-                app.layout = dash.html.P(f"sum {40 + 2}")
+                app = dash.Dash(use_pages=True, pages_folder="", %s)
+                link = dash.dcc.Link("Add one", href=app.get_relative_path("/next"))
+                dash.register_page("home", path="/", layout=dash.html.P(["sum 41", link]))
+                dash.register_page("next", layout=dash.html.P("sum 42"))
+                app.layout = dash.page_container
+                """.formatted(option));
+    }
+
+    @Test
+    void dash_that_was_written_for_the_root_of_a_host() throws Exception {
+        String app = publish("python-dash", "app", Map.of("app.py", """
+                from dash import Dash, Input, Output, dcc, html
+                app = Dash(__name__)
+                app.layout = html.Div([dcc.Location("url"), dcc.Link("Add one", href="/next"), html.P(id="sum")])
+                @app.callback(Output("sum", "children"), Input("url", "pathname"))
+                def route(path): return {"/": "sum 41", "/next": "sum 42"}[path]
+                app.run(debug=True)
+                """));
+        opens(app, "", page -> {
+            addsOne(page);
+            page.reload();
+            page.getByText("sum 42").waitFor();
+        });
+    }
+
+    @Test
+    void streamlit() throws Exception {
+        responds("python-streamlit", "app.py", "app.py", """
+                import streamlit
+                streamlit.write(f"sum {41 + streamlit.button('Add one')}")
                 """);
     }
 
     @Test
-    void more_streamlit() throws Exception {
-        showsMore("python-streamlit", "app.py", "app.py", "import streamlit\nstreamlit.write(f'sum {40 + 2}')\n");
+    void bokeh() throws Exception {
+        responds("python-bokeh", "app", "app.py", """
+                from bokeh import io, layouts, models
+                total, button = models.Div(text="sum 41"), models.Button(label="Add one")
+                button.on_click(lambda: total.update(text="sum 42"))
+                io.curdoc().add_root(layouts.column(total, button))
+                """);
+    }
+
+    @ParameterizedTest
+@ValueSource(strings = {"servable()", "show(port=5006)"})
+void panel(String start) throws Exception {
+        responds("python-panel", "app", "app.py", """
+                import panel
+                button = panel.widgets.Button(name="Add one")
+                panel.Column(button, panel.bind(lambda clicks: f"sum {41 + clicks}", button.param.clicks)).%s
+                """.formatted(start));
     }
 
     @Test
-    void more_bokeh() throws Exception {
-        showsMore("python-bokeh", "app", "app.py", """
-                from bokeh import io, models
-                io.curdoc().add_root(models.Div(text=f"sum {40 + 2}"))
+    void marimo() throws Exception {
+        responds("python-marimo", "app.py", "app.py", """
+                import marimo
+                app = marimo.App()
+                @app.cell
+                def _():
+                    import marimo as mo
+                    button = mo.ui.button(value=41, on_click=lambda value: value + 1, label="Add one")
+                    button
+                    return button, mo
+                @app.cell
+                def _(button, mo):
+                    mo.md(f"sum {button.value}")
+                    return
                 """);
     }
 
     @Test
-    void more_panel() throws Exception {
-        showsMore("python-panel", "app", "app.py", "import panel\npanel.pane.Str(f'sum {40 + 2}').servable()\n");
-    }
-
-    @Test
-    void more_gradio() throws Exception {
-        showsMore("python-gradio", "app", "app.py", """
+    void gradio_asks_for_its_own_password() throws Exception {
+        String app = publish("python-gradio", "app", Map.of("app.py", """
                 import gradio
                 with gradio.Blocks(analytics_enabled=False) as demo:
-                    demo.load(lambda: f"sum {40 + 2}", outputs=gradio.Markdown())
-                demo.launch()
+                    gradio.Button("Add one").click(lambda: "sum 42", outputs=gradio.Markdown("sum 41"))
+                if __name__ == "__main__":
+                    demo.launch(auth=("ada", "a word"), server_port=7000)
+                """));
+        opens(app, "", page -> {
+            page.locator("input[type=text]").fill("ada");
+            page.locator("input[type=password]").fill("a word");
+            page.locator("button").getByText("Login").click();
+            addsOne(page);
+        });
+    }
+
+    @Test
+    void voila() throws Exception {
+        String code = "import ipywidgets as w; total = w.Label('sum 41'); button = w.Button(description='Add one');"
+                + " button.on_click(lambda _: setattr(total, 'value', 'sum 42')); w.VBox([total, button])";
+        responds("jupyter-voila", "a.ipynb", "a.ipynb", NOTEBOOK.replace("print('sum', 40 + 2)", code));
+    }
+
+    @Test
+    void notebook() throws Exception {
+        shows("jupyter-static", "a.ipynb", "", Map.of("a.ipynb", NOTEBOOK));
+    }
+
+    @Test
+    void quarto_document() throws Exception {
+        shows("quarto-static", "a.qmd", "", Map.of("a.qmd", "---\ntitle: A\n---\n```{r}\ncat('sum', 40 + 2)\n```\n"));
+    }
+
+    @Test
+    void quarto_project_that_renders_a_script() throws Exception {
+        shows(
+                "quarto-static",
+                "",
+                "",
+                Map.of(
+                        "_quarto.yml",
+                        "project: {render: [script.py]}\n", "script.py", "# %% [markdown]\n# ---\n# title: A\n# ---\n\n# %%\nprint('sum', 40 + 2)\n"));
+}
+
+@Test
+    void quarto_with_shiny_for_r() throws Exception {
+        responds("quarto-shiny", "a.qmd", "a.qmd", """
+                ---
+                server: shiny
+                ---
+                ```{r}
+                actionButton("add", "Add one")
+                textOutput("sum")
+                ```
+                ```{r}
+                #| context: server
+                output$sum <- renderText(paste("sum", 41 + input$add))
+                ```
                 """);
     }
 
     @Test
-    void more_voila() throws Exception {
-        showsMore("jupyter-voila", "a.ipynb", "a.ipynb", NOTEBOOK);
+    void quarto_with_shiny_for_python() throws Exception {
+        responds("quarto-shiny", "a.qmd", "a.qmd", """
+                ---
+                format: dashboard
+                server: shiny
+                ---
+                ```{python}
+                from shiny import render, ui
+                ui.input_action_button("add", "Add one")
+                ```
+                ```{python}
+                @render.text
+                def total(): return f"sum {41 + input.add()}"
+                ```
+                """);
     }
 
-    @Test
-    void more_notebook() throws Exception {
-        showsMore("jupyter-static", "a.ipynb", "a.ipynb", NOTEBOOK);
+    private static void responds(String mode, String entry, String file, String text) throws Exception {
+        opens(publish(mode, entry, Map.of(file, text)), "", PublishedKindsTest::addsOne);
     }
 
-    @Test
-    void more_quarto() throws Exception {
-        showsMore("quarto-static", "a.qmd", "a.qmd", "---\ntitle: A\n---\n```{r}\ncat('sum', 40 + 2)\n```\n");
-    }
-
-    @Test
-    void more_quarto_with_shiny() throws Exception {
-        showsMore(
-                "quarto-shiny",
-                "a.qmd",
-                "a.qmd",
-                "---\ntitle: A\nserver: shiny\n---\n" + SHINY_CHUNK
-                        + "```{r}\n#| context: server\noutput$sum <- renderText(paste('sum', 40 + 2))\n```\n");
-    }
-
-    private static void showsMore(String mode, String entry, String file, String text) throws Exception {
-        assumeTrue(
-                System.getProperty("carrel.kinds").equals("all"),
-                "needs kinds=all python=VERSION, Quarto, and a Python with the frameworks in /opt/python/VERSION");
-        shows(mode, entry, "", Map.of(file, text));
+    private static void addsOne(Page page) {
+        page.getByText("sum 41").first().waitFor();
+        page.getByText("Add one", new Page.GetByTextOptions().setExact(true)).click();
+        page.getByText("sum 42").first().waitFor();
     }
 
     private static void shows(String mode, String entry, String path, Map<String, String> files) throws Exception {
@@ -234,11 +338,11 @@ class PublishedKindsTest {
 
     /// @return the app
     private static String publish(String mode, String entry, Map<String, String> files) throws Exception {
-        Map<String, Object> manifest = new HashMap<>(Map.of("metadata", Map.of("appmode", mode, "entrypoint", entry)));
-        if (mode.matches("(python|jupyter).*")) manifest.put("python", Map.of("version", PYTHON));
+        Map<String, Object> manifest = Map.of("metadata", Map.of("appmode", mode, "entrypoint", entry), "quarto", Map.of("engines", List.of(files.toString().contains("{r}") ? "knitr" : "jupyter")));
         Map<String, String> all = new HashMap<>(files);
         all.put("manifest.json", Json.text(manifest));
-        String app = mode + "-" + files.size();
+        String app = mode + "-" + ++appCount;
+        copyToAppsDirectory(app, entry, files);
         String guid = client.create(app);
         client.setVariables(guid, Map.of("FORTY", "40"));
         PublishClient.Ended ended = client.publish(guid, all);
@@ -246,12 +350,38 @@ class PublishedKindsTest {
         return app;
     }
 
+    /// Without the manifest, so that the kind is detected.
+    private static void copyToAppsDirectory(String app, String entry, Map<String, String> files) throws Exception {
+        Path hidden = carrel.apps().resolve("." + app);
+        for (var file : files.entrySet()) {
+            Files.createDirectories(hidden.resolve(file.getKey()).getParent());
+            Files.writeString(hidden.resolve(file.getKey()), file.getValue());
+        }
+        Files.writeString(
+                hidden.resolve("carrel.yaml"),
+                "start-timeout: 5m\nenv: {FORTY: '40'}\n" + (entry.contains("/") ? "entrypoint: " + entry : ""));
+        Files.move(hidden, carrel.apps().resolve("copied-" + app));
+        Await.until(
+                "the app is listed",
+                () -> carrel.send("ada", "GET", "/api/v1/apps", "").body().contains("copied-" + app));
+    }
+
     private static void opens(String app, String path, String text) throws Exception {
+        opens(app, path, page -> page.getByText(text).first().waitFor());
+    }
+
+    private static void opens(String app, String path, Consumer<Page> check) throws Exception {
+        opensOne(app, path, check);
+        opensOne("copied-" + app, path, check);
+    }
+
+    private static void opensOne(String app, String path, Consumer<Page> check) throws Exception {
         String session = carrel.start("ada", app, "default").get("id").asText();
         int port = URI.create(carrel.portal()).getPort();
         for (String host : new String[] {"127.0.0.1", "localhost"})
             try (Page page = browser.newPage()) {
-                // pages name scripts of the web
+                page.setDefaultTimeout(90_000);
+// pages name scripts of the web
                 page.route(address -> !address.contains(":" + port + "/"), Route::abort);
                 String portal = "http://" + host + ":" + port;
                 page.request()
@@ -264,10 +394,10 @@ class PublishedKindsTest {
                                                 .set("password", RunningCarrel.PASSWORD)));
                 page.navigate(portal + "/s/" + session + "/" + path);
                 try {
-                    page.getByText(text).first().waitFor();
+                    check.accept(page);
                 } catch (TimeoutError unseen) {
                     throw new AssertionError(
-                            page.url() + " shows " + page.innerText("body") + "\n"
+                            app + " at " + page.url() + " shows " + page.innerText("body") + "\n"
                                     + carrel.send("ada", "GET", "/api/v1/sessions/" + session + "/logs", "")
                                             .body(),
                             unseen);

@@ -10,6 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.carrel.domain.app.App;
@@ -25,6 +26,7 @@ import org.carrel.launch.Launcher.Life;
 import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.process.Directories;
 import org.carrel.launch.process.ProcessLauncher;
+import org.carrel.publish.build.DirectoryLauncher;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.junit.jupiter.api.AfterEach;
@@ -219,6 +221,36 @@ class RealWorkloadsTest {
         Await.until("its end", () -> !(launcher.look(handle) instanceof Life.Alive));
         assertThat(launcher.look(handle)).isEqualTo(new Life.Exited(0));
         assertThat(launcher.usage(handle).processes()).isZero();
+    }
+
+    @Test
+    @Needs(Needs.Thing.JUPYTER)
+    void jupyter_opens_in_the_home_which_has_the_apps_files_and_an_r_library() throws Exception {
+        Path files = Files.createDirectory(temporary.resolve("lab"));
+        Path home = Files.createDirectory(temporary.resolve("home"));
+        for (String name : List.of("carrel.yaml", "lesson.ipynb")) Files.createFile(files.resolve(name));
+        JupyterDriver driver = new JupyterDriver();
+        start(
+                driver,
+                KindContract.app(driver, Optional.of(files.toString()), List.of())
+                        .with(Map.of("HOME", home.toString())));
+        assertThat(post("/s/" + id + "/api/contents", "{\"ext\":\".txt\"}")).startsWith("HTTP/1.1 201");
+        assertThat(home.resolve("untitled.txt")).exists();
+        assertThat(home.resolve("an-app-files/lesson.ipynb")).exists();
+        Process r = new ProcessBuilder("env", "-i", "HOME=" + home, "Rscript", "-e", "cat(.libPaths()[1])").start();
+        assertThat(r.inputReader().readLine()).startsWith(home + "/R/");
+    }
+
+    @Test
+    @Needs(Needs.Thing.RMARKDOWN)
+    void a_document_in_a_directory_is_rendered_and_served_without_its_source() throws Exception {
+        Path files = Files.createDirectory(temporary.resolve("report"));
+        Files.writeString(files.resolve("a.Rmd"), "---\noutput: html_fragment\n---\n`r 40 + 2`\n");
+        WebDriver driver = new WebDriver(new DirectoryLauncher(), false);
+        start(driver, KindContract.app(driver, Optional.of(files.toString()), List.of()));
+        assertThat(status("/a.html")).isEqualTo(200);
+        assertThat(status("/a.Rmd")).isEqualTo(404);
+        assertThat(files.resolve("a.html")).doesNotExist();
     }
 
     /// As JupyterLab 2 is made.

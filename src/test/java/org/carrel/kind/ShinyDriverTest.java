@@ -94,7 +94,7 @@ class ShinyDriverTest extends KindContract {
     void a_quarto_document_is_told_who_serves_it() throws Exception {
         Files.writeString(directory.resolve("lake.qmd"), "---\nserver: shiny\n---\n");
         assertThat(driver().obstacle(app()))
-                .hasValueSatisfying(text -> assertThat(text).contains("kind: web", "quarto", "lake.qmd"));
+                .hasValueSatisfying(text -> assertThat(text).contains("kind: web", "without a `command`", "lake.qmd"));
     }
 
     @Test

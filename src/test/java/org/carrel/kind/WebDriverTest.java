@@ -3,16 +3,18 @@ package org.carrel.kind;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.app.App;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.kind.KindDriver.Listening;
+import org.carrel.publish.build.DirectoryLauncher;
 import org.junit.jupiter.api.Test;
 
 class WebDriverTest extends KindContract {
     @Override
     KindDriver driver() {
-        return new WebDriver(false);
+        return new WebDriver(new DirectoryLauncher(), false);
     }
 
     @Override
@@ -53,13 +55,23 @@ class WebDriverTest extends KindContract {
 
     @Test
     void where_users_are_kept_apart_a_port_is_in_a_network_of_its_own() {
-        KindDriver apart = new WebDriver(true);
+        KindDriver apart = new WebDriver(new DirectoryLauncher(), true);
         App app = command("sh", "{port}");
         assertThat(apart.listening(app)).isEqualTo(Listening.SOCKET);
         KindDriver.Plan plan = apart.plan(app, site(new Endpoint.Unix("/run/carrel/" + ID + "/s")));
         assertThat(plan.port()).hasValue(8000);
         assertThat(plan.argv()).containsExactly("sh", "8000");
-        assertThat(new WebDriver(new InstalledPrograms(List.of("/nowhere")), true).obstacle(app))
+        assertThat(new WebDriver(new InstalledPrograms(List.of("/nowhere")), new DirectoryLauncher(), true)
+                        .obstacle(app))
                 .hasValueSatisfying(text -> assertThat(text).contains("perl"));
+    }
+
+    @Test
+    void placeholders_are_filled_in_the_environment() {
+        App app = command("sh").with(Map.of("PORT", "{port}", "ROOT", "{prefix}/"));
+        assertThat(driver().obstacle(app)).isEmpty();
+        assertThat(driver().plan(app, site(new Endpoint.Tcp(4711))).environment())
+                .containsEntry("PORT", "4711")
+                .containsEntry("ROOT", "/s/" + ID + "/");
     }
 }

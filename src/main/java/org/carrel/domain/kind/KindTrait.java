@@ -18,6 +18,8 @@ public enum KindTrait {
     FITS_IN_CONTAINERS,
     /// it runs whatever an image holds, where no other kind is named
     RUNS_ANY_IMAGE,
+    /// without a command, it detects the framework of an app from its files
+    DETECTS_FRAMEWORKS,
     /// it runs the directories in which `ShinyFiles` are found
     RUNS_SHINY_FILES
 }

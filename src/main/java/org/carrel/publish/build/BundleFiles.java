@@ -15,6 +15,7 @@ record BundleFiles(Path top) {
     /// of a manifest, a lock file or a list of requirements
     private static final int TEXT_MOST = 8 << 20;
     private static final int NAME_MOST = 1000;
+    private static final int BEGINNING_BYTES = 256 << 10;
 
     /// Whether it is a file, and of the bundle.
     boolean has(String name) {
@@ -32,6 +33,14 @@ record BundleFiles(Path top) {
         if (Files.size(top.resolve(name)) > most)
             throw new PublishRefusal(413, name + " is larger than the limit of " + (most >> 20) + " MiB");
         return Optional.of(Files.readAllBytes(top.resolve(name)));
+    }
+
+    /// Empty if the file does not exist.
+    String beginningOf(String name) throws IOException {
+        if (!has(name)) return "";
+        try (var in = Files.newInputStream(top.resolve(name))) {
+            return text(in.readNBytes(BEGINNING_BYTES));
+        }
     }
 
     /// As editors and shells of Windows write it too.

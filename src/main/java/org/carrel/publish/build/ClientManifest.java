@@ -32,10 +32,7 @@ record ClientManifest(
             if (all.hasNonNull("python")) engines.add("jupyter");
         }
         if (mode == PublishedKind.QUARTO_SHINY && engines.equals(List.of("jupyter")))
-            throw new PublishRefusal(
-                    400,
-                    "Quarto documents that use Shiny for Python are not supported;"
-                            + " render the document yourself, and publish the generated app.py");
+            mode = PublishedKind.QUARTO_PYTHON_SHINY;
         boolean isQuarto = mode.needs(Tool.QUARTO);
         if (isQuarto) tools.put(Tool.QUARTO, VersionWish.ANY);
         if (mode.needs(Tool.R)

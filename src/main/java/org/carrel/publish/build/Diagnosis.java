@@ -110,7 +110,8 @@ final class Diagnosis {
     private static String noDistribution(String requirement) {
         return "could not find a release of " + shown(requirement)
                 + " for the server's Python version in any reachable package"
-                + " index; specify a different version in the requirements file";
+                + " index; check the name and version, or ask an administrator to check the setting"
+                + " `publishing.pypi` or to install the package";
     }
 
     /// Configure scripts look for much that they can do without: the last one counts, and a program only if it is

@@ -3,15 +3,12 @@ package org.carrel.publish.build;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.publish.InstalledPackage;
 import org.carrel.domain.publish.PublishingRules;
@@ -75,7 +72,7 @@ public final class LocalToolchain implements Toolchain {
                 String wish = said.getOrDefault(tool, "");
                 if (mode.needs(tool) || !wish.isEmpty()) machine.choose(tool, VersionWish.parse(wish));
             }
-            if (mode.needsPandoc()) require("pandoc");
+            if (mode.needsPandoc()) machine.require("pandoc");
             return Optional.empty();
         } catch (PublishRefusal lacking) {
             return Optional.of(lacking.sentence());
@@ -84,14 +81,14 @@ public final class LocalToolchain implements Toolchain {
 
     @Override
     public Release build(BuildSite site) throws PublishRefusal, IOException, InterruptedException {
+        BundleFiles files = new BundleFiles(site.files().tree(site.bundle()));
         ClientManifest manifest =
-                ClientManifest.read(new BundleFiles(site.files().tree(site.bundle()))
-                        .bytes(ClientManifest.NAME)
-                        .orElse(new byte[0]));
+                ClientManifest.read(files.bytes(ClientManifest.NAME).orElse(new byte[0]));
         Map<Tool, InstalledTool> tools = new EnumMap<>(Tool.class);
         Map<Tool, Dotted> versions = new EnumMap<>(Tool.class);
         for (Map.Entry<Tool, VersionWish> wish : manifest.tools().entrySet()) {
-            InstalledTool chosen = machine.choose(wish.getKey(), wish.getValue());
+            InstalledTool chosen =
+                    machine.choose(wish.getKey(), wish.getValue(), PythonPreference.of(wish.getKey(), manifest, files));
             tools.put(chosen.tool(), chosen);
             versions.put(chosen.tool(), chosen.version());
             site.log().say(using(chosen, wish.getValue().madeWith()));
@@ -107,7 +104,7 @@ public final class LocalToolchain implements Toolchain {
                 + (isNear
                         ? "."
                         : ". The app was developed with " + madeWith
-                                + "; the server uses the closest version that is installed.");
+                                + "; that version is not available, so the server uses another one.");
     }
 
     /// Where there is none, what `command` names is there afterwards.
@@ -122,8 +119,8 @@ public final class LocalToolchain implements Toolchain {
             if (!runtime.system().isEmpty() && !runtime.system().equals(system))
                 return Optional.of(
                         "the app's packages were built for " + runtime.system() + ", but this node runs " + system);
-            if (runtime.mode().isPages()) require("perl");
-            else if (runtime.mode().needsPandoc()) require("pandoc");
+            if (runtime.mode().isPages()) machine.require("perl");
+            else if (runtime.mode().needsPandoc()) machine.require("pandoc");
             Map<Tool, InstalledTool> tools = new EnumMap<>(Tool.class);
             for (Map.Entry<Tool, Dotted> built : runtime.tools().entrySet()) {
                 Dotted version = built.getValue();
@@ -140,30 +137,19 @@ public final class LocalToolchain implements Toolchain {
         }
     }
 
-    private void require(String program) throws PublishRefusal {
-        if (!machine.has(program))
-            throw new PublishRefusal(
-                    400, program + " is not installed; ask an administrator to run: apt-get install " + program);
-    }
-
     /// In any version: an update of the machine must not end its apps.
     private static void requireOwn(List<InstalledPackage> packages, InstalledTool tool) throws PublishRefusal {
         boolean isR = tool.tool() == Tool.R;
-        Predicate<String> isThere =
-                isR ? name -> new RLibrary(tool).find(name).isPresent() : PythonLibrary.of(tool)::has;
-        List<String> lacking = packages.stream()
+        List<String> lacking = tool.missing(packages.stream()
                 .filter(it -> it.archive().isEmpty() && it.name().startsWith(PythonPackages.PREFIX) != isR)
                 .map(it -> it.name().replace(PythonPackages.PREFIX, ""))
-                .filter(isThere.negate())
-                .toList();
+                .toList());
         if (lacking.isEmpty()) return;
         throw new PublishRefusal(
                 400,
                 tool.tool() + " on this node is missing " + String.join(", ", lacking)
-                        + ", which the app was built with; run: apt-get install "
-                        + lacking.stream()
-                                .map(isR ? RLibrary::debian : PythonLibrary::debian)
-                                .collect(Collectors.joining(" ")));
+                        + ", which the app was built with; "
+                        + InstallAdvice.ofThisMachine().instruction(tool, lacking));
     }
 
     @Override
@@ -176,11 +162,9 @@ public final class LocalToolchain implements Toolchain {
         PublishedKind.Serving serving = runtime.mode().serving();
         if (serving.equals(PublishedKind.Serving.SHINY))
             return new Command(new KindId("shiny"), List.of(), environment, OptionalLong.empty());
-        List<String> words = new ArrayList<>(serving.words());
-        words.add(1, directory.scripts().resolve(serving.script()).toString());
         return new Command(
                 new KindId("web"),
-                words,
+                serving.command(directory.scripts()),
                 environment,
                 runtime.mode().isPages() ? OptionalLong.of(MEMORY_OF_PAGES) : OptionalLong.empty());
     }

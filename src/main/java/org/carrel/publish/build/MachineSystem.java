@@ -28,7 +28,8 @@ record MachineSystem(String name, String codename) {
         // its minor versions run each other's programs
         if ((id + " " + fields.get("ID_LIKE")).contains("rhel")) {
             version = version.replaceFirst("\\..*", "");
-            codename = "rhel" + version;
+            // Posit Package Manager names versions 7 and 8 after CentOS (r-lib/pkgcache, R/onload.R).
+            codename = (version.matches("[78]") ? "centos" : "rhel") + version;
         }
         return new MachineSystem(id + " " + (version.isEmpty() ? codename : version) + " " + architecture, codename);
     }

@@ -22,6 +22,8 @@ final class MachineTools {
     /// as sessions have it
     static final List<String> PATH = List.of("/usr/local/bin", "/usr/bin", "/bin");
 
+    static final Comparator<InstalledTool> NO_PREFERENCE = (_, _) -> 0;
+
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Pattern VERSION = Pattern.compile("[0-9]+\\.[0-9]+[0-9a-z.]{0,16}");
     private static final Logger log = LoggerFactory.getLogger(MachineTools.class);
@@ -41,16 +43,30 @@ final class MachineTools {
         return new MachineTools(PATH.stream().map(Path::of).toList(), Path.of("/opt"));
     }
 
-    boolean has(String program) {
-        return path.stream().anyMatch(place -> Files.isExecutable(place.resolve(program)));
+    void require(String program) throws PublishRefusal {
+        if (path.stream().noneMatch(place -> Files.isExecutable(place.resolve(program))))
+            throw new PublishRefusal(
+                    400, program + " is not installed; ask an administrator to run: apt-get install " + program);
     }
 
     /// @throws PublishRefusal which says what there is
     InstalledTool choose(Tool tool, VersionWish wish) throws PublishRefusal, InterruptedException {
+        return choose(tool, wish, NO_PREFERENCE);
+    }
+
+    /// @param preference counts less than the publisher's minor version, and more than the rest of the version number
+    InstalledTool choose(Tool tool, VersionWish wish, Comparator<InstalledTool> preference)
+            throws PublishRefusal, InterruptedException {
         List<InstalledTool> all = all(tool);
         List<Dotted> versions = all.stream().map(InstalledTool::version).toList();
         String wanted = wish.requires().isEmpty() ? wish.madeWith() : wish.requires();
-        return wish.choose(versions)
+        Comparator<Dotted> order = Comparator.comparing((Dotted version) -> !wish.isSameMinorVersion(version))
+                .thenComparing(version -> all.get(versions.indexOf(version)), preference);
+        List<Dotted> ranked =
+                versions.stream().distinct().filter(wish::allows).sorted(order).toList();
+        return wish.choose(ranked.stream()
+                        .takeWhile(version -> order.compare(version, ranked.getFirst()) == 0)
+                        .toList())
                 .map(chosen -> all.get(versions.indexOf(chosen)))
                 .orElseThrow(() -> new PublishRefusal(400, tool.lacking(wanted, versions)));
     }

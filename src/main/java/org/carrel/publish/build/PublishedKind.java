@@ -1,6 +1,9 @@
 package org.carrel.publish.build;
 
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -15,9 +18,22 @@ enum PublishedKind {
     RMD_SHINY("rmd-shiny", Tool.R, "shiny rmarkdown", Rendering.NONE, Serving.SHINY, "index.Rmd *.Rmd"),
     RMD("rmd-static", Tool.R, "rmarkdown", Rendering.RMARKDOWN, Serving.PAGES, "index.Rmd *.Rmd"),
     PAGES("static", "", Rendering.NONE, Serving.PAGES, "index.html index.htm *.html *.pdf"),
-    QUARTO("quarto-static", "", Rendering.QUARTO, Serving.PAGES, "index.qmd *.qmd *.Rmd *.ipynb *.md"),
+    QUARTO(
+            "quarto-static",
+            "",
+            Rendering.QUARTO,
+            Serving.PAGES,
+            "index.qmd *.qmd *.Rmd *.ipynb *.md _quarto.yml _quarto.yaml"),
     QUARTO_SHINY(
             "quarto-shiny", Tool.R, "shiny rmarkdown", Rendering.QUARTO_SHINY, Serving.r("quarto"), "index.qmd *.qmd"),
+    /// Clients send it as `quarto-shiny` with the engine `jupyter`.
+    QUARTO_PYTHON_SHINY(
+            "quarto-python-shiny",
+            Tool.PYTHON,
+            "shiny nbclient ipykernel pyyaml",
+            Rendering.QUARTO_PYTHON_SHINY,
+            Serving.python("shiny"),
+            "index.qmd *.qmd"),
     FLASK("python-api", "werkzeug", Serving.python("wsgi")),
     FASTAPI("python-fastapi", "uvicorn", Serving.python("asgi")),
     PYTHON_SHINY("python-shiny", "shiny", Serving.python("shiny")),
@@ -26,6 +42,7 @@ enum PublishedKind {
     BOKEH("python-bokeh", "bokeh", Serving.python("bokeh")),
     PANEL("python-panel", "panel", Serving.python("panel")),
     GRADIO("python-gradio", "gradio", Serving.python("gradio")),
+    MARIMO("python-marimo", "marimo", Serving.python("marimo")),
     VOILA("jupyter-voila", Tool.PYTHON, "voila ipykernel", Rendering.NONE, Serving.python("voila"), "*.ipynb"),
     NOTEBOOK("jupyter-static", Tool.PYTHON, "nbconvert ipykernel", Rendering.NOTEBOOK, Serving.PAGES, "*.ipynb");
 
@@ -44,13 +61,25 @@ enum PublishedKind {
         RMARKDOWN,
         QUARTO,
         QUARTO_SHINY,
-        NOTEBOOK
+        QUARTO_PYTHON_SHINY,
+        NOTEBOOK;
+
+        /// The argument of `render.sh`.
+        String word() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
     }
 
     /// What a session runs: `words` with `script` as the second; with none it is Carrel's own kind `shiny`.
     record Serving(String script, List<String> words) {
         static final Serving SHINY = new Serving("", List.of());
         static final Serving PAGES = new Serving("pages.pl", List.of("perl", "{socket}"));
+
+        List<String> command(Path scripts) {
+            List<String> command = new ArrayList<>(words);
+            command.add(1, scripts.resolve(script).toString());
+            return command;
+        }
 
         static Serving r(String kind) {
             return new Serving("serve.R", List.of("Rscript", kind, "{socket}"));
@@ -112,8 +141,13 @@ enum PublishedKind {
     /// Whatever its manifest says.
     boolean needs(Tool tool) {
         return tool == Tool.QUARTO
-                ? rendering == Rendering.QUARTO || rendering == Rendering.QUARTO_SHINY
+                ? this == QUARTO || this == QUARTO_SHINY || this == QUARTO_PYTHON_SHINY
                 : language.equals(Optional.of(tool));
+    }
+
+    /// Whether the framework learns its URL prefix at startup, rather than from each request.
+    boolean hasFixedPrefix() {
+        return this == DASH || this == GRADIO || this == VOILA;
     }
 
     boolean needsPandoc() {
@@ -122,7 +156,8 @@ enum PublishedKind {
 
     /// Which it can't do without, whether or not the bundle names them.
     List<String> packages(Tool tool) {
-        if (this == QUARTO) return tool == Tool.R ? List.of("rmarkdown") : List.of("nbclient", "ipykernel", "pyyaml");
+        if (tool == Tool.QUARTO) return List.of();
+if (this == QUARTO) return tool == Tool.R ? List.of("rmarkdown") : List.of("nbclient", "ipykernel", "pyyaml");
         return needs(tool) ? packages : List.of();
     }
 

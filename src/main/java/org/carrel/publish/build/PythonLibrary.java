@@ -31,9 +31,4 @@ record PythonLibrary(SortedSet<String> names) {
     private static String normal(String name) {
         return name.toLowerCase(Locale.ROOT).replaceAll("[-_.]+", "-");
     }
-
-    /// As Debian names most of those it has.
-    static String debian(String name) {
-        return "python3-" + normal(name).replaceFirst("^python-", "");
-    }
 }

@@ -24,6 +24,14 @@ record PythonPackages(PythonLibrary library, Workshop workshop, String builtFor,
     /// in a release's library, as `install.py` names it; no R package begins so
     static final String DIRECTORY = "_python";
 
+    /// Inside `DIRECTORY`: the files that wheels install outside of `site-packages`.
+    static final String DATA_DIRECTORY = "wheel-data";
+
+    static final String PYPROJECT = "pyproject.toml";
+
+    /// Part of the cache key. Archives of the first format lack `DATA_DIRECTORY`.
+    private static final String FORMAT = "format 2";
+
     private static final String FROM_MACHINE = ".machine";
     private static final Pattern NAMED = Pattern.compile("([\\w.-]{1,100}) (\\S{1,100})");
     /// A name with versions and markers, or an address on the web: pip's "Requirements File Format".
@@ -36,6 +44,23 @@ record PythonPackages(PythonLibrary library, Workshop workshop, String builtFor,
     /// @param also in any version, where the file doesn't name them
     List<InstalledPackage> provide(Digest bundle, String file, List<String> also)
             throws IOException, PublishRefusal, InterruptedException {
+        BundleFiles files = new BundleFiles(workshop.files().tree(bundle));
+        if (!files.has(PYPROJECT)) return install(bundle, file, also);
+        if (files.has(file) && !file.equals(PYPROJECT)) {
+            workshop.log().say("Reading the dependencies from " + file + ", not from " + PYPROJECT + ".");
+            return install(bundle, file, also);
+        }
+        workshop.log().say("Reading the dependencies from " + PYPROJECT + ".");
+        try {
+            BuildStep step = BuildStep.of("reading " + PYPROJECT, "python3", "read_pyproject.py");
+            return install(workshop.run(step.in(bundle, PYPROJECT)), "requirements.txt", also);
+        } catch (JobFailure failed) {
+            throw failed.refusal();
+        }
+    }
+
+    private List<InstalledPackage> install(Digest bundle, String file, List<String> also)
+            throws IOException, PublishRefusal, InterruptedException {
         Optional<byte[]> bytes = new BundleFiles(workshop.files().tree(bundle)).bytes(file);
         List<String> lines = lines(bytes.map(BundleFiles::text).orElse(""));
         if (lines.isEmpty() && also.stream().allMatch(library::has))
@@ -43,6 +68,7 @@ record PythonPackages(PythonLibrary library, Workshop workshop, String builtFor,
         boolean isShared = isSelfContained(lines);
         String text = String.join(
                 "\n",
+                FORMAT,
                 builtFor,
                 index.orElse(""),
                 also.toString(),
@@ -68,7 +94,17 @@ record PythonPackages(PythonLibrary library, Workshop workshop, String builtFor,
         } catch (JobFailure failed) {
             List<String> names =
                     Stream.concat(names(lines), also.stream()).distinct().toList();
-            if (!names.stream().allMatch(library::has)) throw failed.refusal();
+            List<String> missing =
+                    names.stream().filter(name -> !library.has(name)).toList();
+            if (!missing.isEmpty()) {
+                // Other lines are options or URLs, which may contain passwords.
+                List<String> shown = missing.stream()
+                        .filter(name -> name.matches("\\w[\\w.-]*"))
+                        .toList();
+                if (!shown.isEmpty())
+                    workshop.log().say("Not installed on the server: " + String.join(", ", shown) + ".");
+                throw failed.refusal();
+            }
             workshop.log()
                     .say(failed.refusal().sentence() + ".\nAll required packages are already installed on the"
                             + " server, so the installed versions are used instead.");
@@ -80,6 +116,7 @@ record PythonPackages(PythonLibrary library, Workshop workshop, String builtFor,
     private static Stream<String> names(List<String> lines) {
         return lines.stream()
                 .filter(line -> !line.startsWith("--hash"))
+                .map(line -> line.replaceFirst("@ *file:///.*", "").strip())
                 .map(line -> line.replaceFirst("^([\\w.-]+) *[\\[<>=!~;][^@]*$", "$1"));
     }
 

@@ -17,6 +17,11 @@ record RJobs(RLibrary library, Workshop workshop) implements RSupply {
     private static final int OFFERS_MOST = 64 << 20;
 
     @Override
+    public String installAdvice(List<String> packages) {
+        return InstallAdvice.ofThisMachine().instruction(library.r(), packages);
+    }
+
+    @Override
     public Optional<RPackage> ofMachine(String name) {
         return library.find(name);
     }

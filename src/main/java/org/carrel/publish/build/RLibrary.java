@@ -1,6 +1,5 @@
 package org.carrel.publish.build;
 
-import java.util.Locale;
 import java.util.Optional;
 
 /// The packages that the machine has for one R.
@@ -10,10 +9,5 @@ record RLibrary(InstalledTool r) {
                 .flatMap(library -> Dcf.description(library.resolve(name)).stream())
                 .flatMap(description -> RPackage.described(description, new RPackage.Machine()).stream())
                 .findFirst();
-    }
-
-    /// Its name in Debian, where that has it.
-    static String debian(String name) {
-        return "r-cran-" + name.toLowerCase(Locale.ROOT);
     }
 }

@@ -25,6 +25,7 @@ record RLock(SortedMap<String, RPackage> packages, RPackage.Repositories usual) 
     static final int PACKAGES_MOST = 1000;
 
     private static final String RENV = "renv.lock";
+    private static final String BIOCONDUCTOR_RELEASE = "BioconductorRelease";
     private static final String PACKRAT = "packrat/packrat.lock";
     private static final Set<String> ELSEWHERE = Set.of(
             "", "unknown", "local", "source", "cellar", "url", "git", "git2r", "xgit", "github", "gitlab", "bitbucket");
@@ -76,6 +77,7 @@ record RLock(SortedMap<String, RPackage> packages, RPackage.Repositories usual) 
         List<Entry> entries = new ArrayList<>();
         for (JsonNode one : lock.path("Packages")) {
             Map<String, String> fields = fields(one);
+            fields.put(BIOCONDUCTOR_RELEASE, ClientManifest.text(lock.at("/Bioconductor/Version")));
             // from 1.1 on renv writes the whole DESCRIPTION
             Optional<Needs> needs = fields.containsKey("License")
                     ? Optional.of(Needs.of(fields))
@@ -152,6 +154,10 @@ record RLock(SortedMap<String, RPackage> packages, RPackage.Repositories usual) 
         if (source.equals("github") && GITHUB.matcher(commit).matches() && inside.matches("([\\w-][\\w.-]*/?){0,8}+"))
             return new RPackage.GitHub(commit, inside);
         String repository = named.getOrDefault(entry.get("Repository"), entry.get("Repository"));
+        if (source.equals("bioconductor"))
+            return repositories.withBioconductor(
+                    RRepositories.isAddress(repository) ? List.of(repository) : named.values(),
+                    entry.get(BIOCONDUCTOR_RELEASE, "git_branch"));
         if (RRepositories.isAddress(repository)) return repositories.of(List.of(repository));
         // a public repository may have a stranger's package of that name; the administrator's hasn't
         return ELSEWHERE.contains(source) && repositories.instead().isEmpty()

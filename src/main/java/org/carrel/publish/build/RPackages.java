@@ -1,6 +1,7 @@
 package org.carrel.publish.build;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -120,7 +121,8 @@ final class RPackages {
         if (own.isPresent()
                 && current.filter(it -> isNearer(it.it(), own.get(), wanted)).isEmpty())
             return instead(wanted, own.get(), "is not in the repository");
-        Offer other = current.orElseThrow(() -> nowhere(wanted.toString(), wanted.name(), repositories));
+        if (current.isEmpty()) throw nowhere(wanted.toString(), wanted.name(), repositories);
+        Offer other = current.get();
         log.say(wanted + " is not in the repository. Using the repository's version "
                 + other.it().version() + " instead.");
         return cachedOrInstalled(other);
@@ -134,7 +136,8 @@ final class RPackages {
         Optional<RPackage> own = supply.ofMachine(name);
         if (own.filter(it -> it.version().isAtLeast(least)).isPresent()) return ofMachine(own.get());
         Optional<Offer> current = offers(lock.usual()).current(name);
-        if (current.isEmpty()) return ofMachine(own.orElseThrow(() -> nowhere(name, name, lock.usual())));
+        if (current.isEmpty() && own.isEmpty()) throw nowhere(name, name, lock.usual());
+        if (current.isEmpty()) return ofMachine(own.get());
         try {
             return cachedOrInstalled(current.get());
         } catch (JobFailure failed) {
@@ -224,16 +227,31 @@ final class RPackages {
         return found;
     }
 
-    private static PublishRefusal nowhere(String shown, String name, Repositories repositories) {
+    /// Names all unavailable packages, so that the publisher does not discover them one deployment at a time.
+    private PublishRefusal nowhere(String shown, String name, Repositories repositories)
+            throws IOException, PublishRefusal, InterruptedException {
+        List<String> missing = new ArrayList<>(List.of(name));
+        for (RPackage other : lock.packages().values())
+            if (!other.name().equals(name) && isUnavailable(other)) missing.add(other.name());
+        String others = missing.size() == 1
+                ? ""
+                : ". Also unavailable: " + String.join(", ", missing.subList(1, missing.size()));
         String where = repositories.addresses().isEmpty()
                 ? "the server's configured R repositories"
                 : String.join(", ", repositories.addresses()).replaceAll("//[^/]*@", "//");
         return new PublishRefusal(
                 400,
-                "the R package " + shown + " is not installed on the server and is not available from " + where
+                "the R package " + shown + " is not installed on the server and is not available from " + where + others
                         + ". On your computer, install the package from a repository that the server can reach, and"
-                        + " then publish again. Alternatively, ask an administrator to run: apt-get install "
-                        + RLibrary.debian(name));
+                        + " then publish again. Alternatively, ask an administrator to "
+                        + supply.installAdvice(missing));
+    }
+
+    private boolean isUnavailable(RPackage wanted) throws IOException, PublishRefusal, InterruptedException {
+        return !provided.containsKey(wanted.name())
+                && supply.ofMachine(wanted.name()).isEmpty()
+                && wanted.from() instanceof Repositories repositories
+                && offers(repositories).current(wanted.name()).isEmpty();
     }
 
     private static PublishRefusal unreachable(RPackage wanted) {

@@ -1,5 +1,6 @@
 package org.carrel.publish.build;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +33,15 @@ record RRepositories(Optional<String> instead, String codename) {
                 .limit(MOST)
                 .flatMap(this::binariesFirst)
                 .toList());
+    }
+
+    /// Lock files name a release of Bioconductor, but not its repositories. `look.R` finds those on R's mirror.
+    /// @param release `3.16`, or the Git branch `RELEASE_3_16`; anything else is ignored
+    RPackage.Repositories withBioconductor(Collection<String> named, String release) {
+        String version = release.replace("RELEASE_", "").replace('_', '.');
+        List<String> addresses = new ArrayList<>(of(named).addresses());
+        if (instead.isEmpty() && version.matches("[0-9]{1,2}\\.[0-9]{1,3}")) addresses.add("Bioconductor-" + version);
+        return new RPackage.Repositories(List.copyOf(addresses));
     }
 
     /// For this machine's system, whichever the publisher has.

@@ -10,6 +10,9 @@ import org.carrel.port.PublishRefusal;
 interface RSupply {
     Optional<RPackage> ofMachine(String name);
 
+    /// As `InstallAdvice.instruction`.
+    String installAdvice(List<String> packages);
+
     Optional<Digest> cached(Digest key) throws IOException;
 
     /// Costs a job.

@@ -82,14 +82,9 @@ record ReleaseMaking(ClientManifest manifest, Map<Tool, InstalledTool> tools, Ma
     }
 
     private Optional<BuildStep> rendering(String entry) {
-        String what = "rendering " + entry;
-        return switch (manifest.mode().rendering()) {
-            case NONE -> Optional.empty();
-            case RMARKDOWN -> Optional.of(BuildStep.of(what, "Rscript", "render.R"));
-            case QUARTO -> Optional.of(BuildStep.of(what, "sh", "render.sh", "quarto"));
-            case QUARTO_SHINY -> Optional.of(BuildStep.of(what, "sh", "render.sh", "quarto-shiny"));
-            case NOTEBOOK -> Optional.of(BuildStep.of(what, "sh", "render.sh", "notebook"));
-        };
+        return Optional.of(manifest.mode().rendering())
+                .filter(rendering -> rendering != PublishedKind.Rendering.NONE)
+                .map(rendering -> BuildStep.of("rendering " + entry, "sh", "render.sh", rendering.word()));
     }
 
     private Digest render(BuildStep step) throws PublishRefusal, IOException, InterruptedException {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.carrel.file.AtomicFile;
 import org.carrel.file.WriteFault;
 import org.carrel.publish.ArchiveStore;
@@ -31,22 +32,23 @@ final class ToolDirectory {
 
     /// Read when the first app is published or started.
     private static final class Scripts {
-        static final SortedMap<String, String> TEXTS = read(
-                "job.sh",
-                "repository.R",
-                "look.R",
-                "install.R",
-                "install.py",
+        static final List<String> FOR_BUILDS =
+                List.of("job.sh", "repository.R", "look.R", "install.R", "install.py", "read_pyproject.py");
+        static final List<String> FOR_SESSIONS = List.of(
                 "profile.R",
                 "render.R",
                 "render.sh",
+                "render-first.sh",
                 "serve.R",
                 "serve.py",
+                "carrel_dash.py",
                 "pages.pl");
+        static final SortedMap<String, String> TEXTS =
+                read(Stream.concat(FOR_BUILDS.stream(), FOR_SESSIONS.stream()).toList());
         static final String NAME =
                 "scripts-" + ArchiveStore.digest(TEXTS.toString()).value().substring(0, 16);
 
-        private static SortedMap<String, String> read(String... names) {
+        private static SortedMap<String, String> read(List<String> names) {
             SortedMap<String, String> texts = new TreeMap<>();
             for (String name : names)
                 try (InputStream file = ToolDirectory.class.getResourceAsStream("/publish/" + name)) {
@@ -62,6 +64,13 @@ final class ToolDirectory {
 
     ToolDirectory(Path published) {
         this.published = published;
+    }
+
+    /// The text of the scripts that render and serve apps, by file name.
+    static Map<String, String> sessionScripts() {
+        Map<String, String> scripts = new TreeMap<>(Scripts.TEXTS);
+        scripts.keySet().retainAll(Scripts.FOR_SESSIONS);
+        return scripts;
     }
 
     Path scripts() {
@@ -119,6 +128,9 @@ final class ToolDirectory {
             String program = programs(Tool.PYTHON, python).resolve("python3").toString();
             environment.put(
                     "PYTHONPATH", library.resolve(PythonPackages.DIRECTORY).toString());
+            Path data = library.resolve(PythonPackages.DIRECTORY).resolve(PythonPackages.DATA_DIRECTORY);
+            environment.put("JUPYTER_PATH", data.resolve("share/jupyter").toString());
+            environment.put("JUPYTER_CONFIG_PATH", data.resolve("etc/jupyter").toString());
             environment.put("PYTHONUNBUFFERED", "1");
             environment.put("RETICULATE_PYTHON", program);
             environment.put("QUARTO_PYTHON", program);

@@ -52,7 +52,11 @@ record VersionWish(String madeWith, String requires) {
                 .or(() -> allowed.stream().max(Comparator.naturalOrder()));
     }
 
-    private boolean allows(Dotted version) {
+    boolean isSameMinorVersion(Dotted version) {
+        return !madeWith.isEmpty() && version.shares(2, new Dotted(madeWith));
+    }
+
+    boolean allows(Dotted version) {
         if (requires.isEmpty()) return madeWith.isEmpty() || version.shares(1, new Dotted(madeWith));
         return Stream.of(requires.split(","))
                 .map(CLAUSE::matcher)

@@ -25,6 +25,7 @@ import org.carrel.launch.Launcher.Life;
 import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.LauncherContract;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
+import org.carrel.publish.build.DirectoryLauncher;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.junit.jupiter.api.AfterEach;
@@ -243,7 +244,7 @@ class TwoUsersTest {
                 Audience.EVERYBODY,
                 IdlePolicy.DEFAULT,
                 App.DEFAULT_START_TIMEOUT);
-        var plan = new WebDriver(true)
+        var plan = new WebDriver(new DirectoryLauncher(), true)
                 .plan(
                         app,
                         new KindDriver.Site(

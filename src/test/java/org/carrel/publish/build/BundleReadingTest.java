@@ -49,6 +49,26 @@ class BundleReadingTest {
     }
 
     @Test
+    void renv_names_a_release_of_bioconductor() throws Exception {
+        Files.write(top.resolve("renv.lock"), windows("""
+                {'Bioconductor': {'Version': '3.16'},
+                 'Packages': {'limma': {'Package': 'limma', 'Version': '3.54.2', 'Source': 'Bioconductor'}}}"""));
+        assertThat(lock(SHINY + "}").packages().get("limma").from())
+                .isEqualTo(new RPackage.Repositories(List.of("Bioconductor-3.16")));
+        assertThat(new RRepositories(Optional.of("file:///cran"), "")
+                        .withBioconductor(List.of(), "3.16")
+                        .addresses())
+                .containsExactly("file:///cran");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8.10, centos8", "9.4, rhel9"})
+    void red_hat_has_the_names_that_package_manager_uses(String version, String codename) {
+        assertThat(MachineSystem.of("ID=rhel\nVERSION_ID=" + version, "amd64").codename())
+                .isEqualTo(codename);
+    }
+
+    @Test
     void packrat_goes_on_in_indented_lines() throws Exception {
         Files.write(Files.createDirectory(top.resolve("packrat")).resolve("packrat.lock"), windows("""
                 Repos: X=https://x.example,

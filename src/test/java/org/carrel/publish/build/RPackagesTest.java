@@ -3,11 +3,13 @@ package org.carrel.publish.build;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.carrel.domain.publish.Digest;
@@ -87,6 +89,19 @@ class RPackagesTest implements RSupply {
         SortedMap<String, RPackage> packages = new TreeMap<>();
         for (RPackage one : wanted) packages.put(one.name(), one);
         return new RPackages(new RLock(packages, CRAN), this, "debian 12, R 4.2", log).provide(List.of());
+    }
+
+    @Test
+    void all_missing_packages_are_named_but_only_real_debian_packages() {
+        assertThatThrownBy(() -> provide(one("attempt 1", CRAN), one("b 1", CRAN), one("limma 1", CRAN)))
+                .hasMessageContaining("Also unavailable: limma.")
+                .hasMessageEndingWith("install attempt for /usr/bin/R, and run: apt-get install r-bioc-limma");
+    }
+
+    @Override
+    public String installAdvice(List<String> packages) {
+        InstalledTool r = new InstalledTool(Tool.R, Path.of("/usr/bin/R"), new Dotted("4.2.2"), List.of());
+        return new InstallAdvice(Set.of("r-cran-matrix", "r-bioc-limma")).instruction(r, packages);
     }
 
     @Override

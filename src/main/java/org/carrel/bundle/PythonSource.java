@@ -1,4 +1,4 @@
-package org.carrel.cli.bundle;
+package org.carrel.bundle;
 
 import java.util.List;
 import java.util.Map;
@@ -22,6 +22,10 @@ record PythonSource(String text) {
             + "(?:App|Dash|FastAPI|Starlette|Quart|Litestar|Flask|Bottle)\\(");
 
     Optional<BundleKind> framework() {
+        // These calls say more than the imports: a notebook can import any framework, and Gradio apps import FastAPI.
+        if (finds("^app\\h*=\\h*marimo\\.App\\(")) return Optional.of(BundleKind.MARIMO);
+        if (imports("gradio") && text.contains(".launch(") && application().isEmpty())
+            return Optional.of(BundleKind.GRADIO);
         return FRAMEWORKS.stream()
                 .filter(one -> imports(one.getKey()))
                 .map(Map.Entry::getValue)
@@ -30,9 +34,9 @@ record PythonSource(String text) {
 
     /// What a manifest says a server is to run, as rsconnect-python writes it.
     String entrypoint(Entrypoint start) {
-        String module = start.file().replaceAll("\\.py$", "").replace('/', '.');
-        if (List.of(BundleKind.STREAMLIT, BundleKind.PANEL, BundleKind.BOKEH).contains(start.mode()))
-            return start.file();
+        String module = start.file().replaceAll("(/__init__)?\\.py$", "").replace('/', '.');
+        if (List.of(BundleKind.STREAMLIT, BundleKind.PANEL, BundleKind.BOKEH, BundleKind.MARIMO)
+                .contains(start.mode())) return start.file();
         if (start.mode() == BundleKind.PYTHON_SHINY && start.object().isEmpty() && isShinyExpress())
             return "shiny.express.app:" + asIdentifier(start.file());
         return start.object()
@@ -44,6 +48,10 @@ record PythonSource(String text) {
     /// The last one that is made: it has the others mounted in it.
     private Optional<String> application() {
         return APPLICATION.matcher(text).results().map(it -> it.group(1)).reduce((_, later) -> later);
+    }
+
+    boolean importsFile(String file) {
+        return imports(Pattern.quote(file.replaceAll("\\.py$", "")));
     }
 
     private boolean isShinyExpress() {

@@ -1,4 +1,4 @@
-package org.carrel.cli.bundle;
+package org.carrel.bundle;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -23,6 +23,7 @@ record Manifest(JsonNode json) {
 
     private static final String R_LOCK = "renv.lock";
     private static final String REQUIREMENTS = "requirements.txt";
+    private static final String PYPROJECT = "pyproject.toml";
     /// of a manifest or lock file; a server reads no more
     private static final int FILE_MOST = 8 << 20;
 
@@ -43,7 +44,7 @@ record Manifest(JsonNode json) {
             case STATIC -> metadata.put("primary_html", start.file());
             case RMD, RMD_SHINY, QUARTO, QUARTO_SHINY -> metadata.put("primary_rmd", start.file());
             case SHINY, PLUMBER, NOTEBOOK, VOILA -> metadata.put("entrypoint", start.file());
-            case PYTHON_SHINY, STREAMLIT, DASH, FASTAPI, FLASK, GRADIO, PANEL, BOKEH ->
+            case PYTHON_SHINY, STREAMLIT, DASH, FASTAPI, FLASK, GRADIO, PANEL, BOKEH, MARIMO ->
                 metadata.put("entrypoint", new PythonSource(files.beginningOf(start.file())).entrypoint(start));
         }
         if (mode == BundleKind.QUARTO || mode == BundleKind.QUARTO_SHINY)
@@ -65,6 +66,9 @@ record Manifest(JsonNode json) {
         Set<String> engines = new TreeSet<>();
         for (String path : files.sizes().keySet()) {
             if (path.endsWith(".ipynb")) engines.add("jupyter");
+            // Quarto also renders scripts that start with a header in comments.
+            if (path.matches("(?i).*\\.r") && files.beginningOf(path).startsWith("#' ---")) engines.add("knitr");
+            if (path.endsWith(".py") && files.beginningOf(path).startsWith("# %% [")) engines.add("jupyter");
             if (!path.matches("(?i).*\\.[rq]md")) continue;
             String text = files.beginningOf(path);
             if (text.contains("```{r")) engines.add("knitr");
@@ -102,9 +106,11 @@ record Manifest(JsonNode json) {
             said.add(tree(files.file(R_LOCK)).path("Packages").size() + " for R, from " + R_LOCK);
         String requirements = json.at("/python/package_manager/package_file").asText("");
         if (files.has(requirements)) said.add(lines(files.file(requirements)) + " for Python, from " + requirements);
+        else if (files.has(PYPROJECT) && mode.filter(BundleKind::mayUsePython).isPresent())
+            said.add("the Python dependencies in " + PYPROJECT);
         if (said.isEmpty() && mode.filter(it -> it != BundleKind.STATIC).isPresent())
             said.add("only the packages installed on the server, because the app has no "
-                    + (mode.get().needsPython() ? REQUIREMENTS : R_LOCK));
+                    + (mode.get().needsPython() ? REQUIREMENTS + " or " + PYPROJECT : R_LOCK));
         return said;
     }
 

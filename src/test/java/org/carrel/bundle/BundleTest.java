@@ -1,4 +1,4 @@
-package org.carrel.cli.bundle;
+package org.carrel.bundle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -89,6 +89,12 @@ class BundleTest {
             app.py=from shiny import App~app = App(ui, server)          |       |        | python-shiny     | entrypoint   | app:app
             my_app.py=from shiny.express import ui                      |       |        | python-shiny     | entrypoint   | shiny.express.app:my_5f_app_2e_py
             home.py=import streamlit as st;app.py=import dashboards     |       |        | python-streamlit | entrypoint   | home.py
+            n.py=import marimo~app = marimo.App()~  import bokeh        |       |        | python-marimo    | entrypoint   | n.py
+            a.ipynb=import ipywidgets                                   |       |        | jupyter-voila    | entrypoint   | a.ipynb
+            _quarto.yml;script.R                                        |       |        | quarto-static    | primary_rmd  | _quarto.yml
+            a.py=import streamlit;b.py=import streamlit, a              |       |        | python-streamlit | entrypoint   | b.py
+            run.py;app/__init__.py=import flask                         |       |        | python-api       | entrypoint   | app
+            flaskr/__init__.py=import flask;tests/__init__.py           |       |        | python-api       | entrypoint   | flaskr
             app.R;index.html                                            | static|        | static           | primary_html | index.html
             app.py=from site import app                                 | flask |        | python-api       | entrypoint   | app
             a.Rmd;b.Rmd                                                 |       | ./b.Rmd| rmd-static       | primary_rmd  | b.Rmd
@@ -104,11 +110,12 @@ class BundleTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            x.py                                              |       |          | x.py does not import a web framework
             data.csv                                          |       |          | No app found
             index.html                                        | shiny |          | No shiny app found
             a.Rmd;b.Rmd                                       |       |          | could be a.Rmd or b.Rmd
             app.R                                             | java  |          | --kind must be one of: shiny, plumber
-            app.R                                             |       | ../app.R | not one of the files to upload
+            app.R                                             |       | ../app.R | not one of the app's files
             app.R;tides.R                                     | shiny | tides.R  | needs an app.R
             x.py                                              |       | x.py     | Specify the kind with --kind
             app.R;renv.lock={~,                               |       |          | renv.lock:2 is not valid JSON

@@ -1,4 +1,4 @@
-package org.carrel.cli.bundle;
+package org.carrel.bundle;
 
 /// The directory can't be published as it is. The message says what to change.
 public final class UnpublishableException extends Exception {

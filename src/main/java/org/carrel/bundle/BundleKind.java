@@ -1,4 +1,4 @@
-package org.carrel.cli.bundle;
+package org.carrel.bundle;
 
 import java.util.Arrays;
 import java.util.Iterator;
@@ -22,7 +22,8 @@ public enum BundleKind {
     FLASK("flask", "python-api", Language.PYTHON),
     GRADIO("gradio", "python-gradio", Language.PYTHON),
     PANEL("panel", "python-panel", Language.PYTHON),
-    BOKEH("bokeh", "python-bokeh", Language.PYTHON);
+    BOKEH("bokeh", "python-bokeh", Language.PYTHON),
+    MARIMO("marimo", "python-marimo", Language.PYTHON);
 
     private enum Language {
         R,
@@ -50,7 +51,7 @@ public enum BundleKind {
     }
 
     /// @param word of `--kind`, or of a manifest
-    static Optional<BundleKind> named(String word) {
+    public static Optional<BundleKind> named(String word) {
         return Arrays.stream(values())
                 .filter(mode -> mode.word.equals(word) || mode.inManifest.equals(word))
                 .findFirst();

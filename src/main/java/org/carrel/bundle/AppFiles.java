@@ -1,4 +1,4 @@
-package org.carrel.cli.bundle;
+package org.carrel.bundle;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,6 +53,13 @@ final class AppFiles {
             if (!files.has(path))
                 throw new UnpublishableException(Manifest.FILE + " lists the file \"" + path
                         + "\", which was not found in " + directory + ". Regenerate or remove the manifest.");
+        return files;
+    }
+
+    /// Only these files, for detecting the kind of an app without walking its whole directory.
+    static AppFiles only(Path directory, List<Path> selected) throws IOException {
+        AppFiles files = new AppFiles(directory, Collections.emptyNavigableSet(), true);
+        for (Path file : selected) files.sizes.put(directory.relativize(file).toString(), Files.size(file));
         return files;
     }
 

@@ -1,4 +1,4 @@
-package org.carrel.cli.bundle;
+package org.carrel.bundle;
 
 import java.io.IOException;
 import java.nio.file.Files;
