@@ -71,7 +71,8 @@ class HouseTest {
             Map.entry("publish", Set.of("bundle", "store", "file", "domain", "api", "http", "port", "launch")),
             Map.entry("mail", Set.of("outbound", "api", "file", "domain", "config")),
             Map.entry("backup", Set.of("file", "domain", "age", "api", "port")),
-            Map.entry("cli", Set.of("outbound", "file", "api", "age", "backup")),
+            Map.entry("bundle", Set.of("api")),
+            Map.entry("cli", Set.of("bundle", "outbound", "file", "api", "age", "backup")),
             Map.entry("hello", Set.of()),
             Map.entry(
                     "server",

@@ -72,7 +72,8 @@ public final class DirectoryManifest {
                     .sorted(Comparator.comparing((Path file) ->
                                     !Entrypoint.hasUsualName(file.getFileName().toString()))
                             .thenComparing(Comparator.naturalOrder()))
-                    .distinct().filter(Files::isRegularFile)
+                    .distinct()
+                    .filter(Files::isRegularFile)
                     .limit(MAX_READ_FILES)
                     .toList();
         } catch (IOException | UncheckedIOException unreadable) {
@@ -90,8 +91,8 @@ public final class DirectoryManifest {
         }
     }
 
-/// A name without an extension may be a Python package.
-private static Path orPackageFile(Path entry) {
-return entry.getFileName().toString().contains(".") ? entry : entry.resolve("__init__.py");
-}
+    /// A name without an extension may be a Python package.
+    private static Path orPackageFile(Path entry) {
+        return entry.getFileName().toString().contains(".") ? entry : entry.resolve("__init__.py");
+    }
 }

@@ -96,14 +96,20 @@ record Entrypoint(BundleKind mode, String file, Optional<String> object) {
             if (!fitting.isEmpty()) return fitting;
             if (kind.isPresent() && !all.isEmpty()) return all;
         }
-        List<String> nested = fitting(files, NESTED_MAIN_FILES.stream().filter(files::has).toList(), kind);
-if (!nested.isEmpty()) return List.of(nested.getFirst());
-// Flask's tutorial creates the app in a package that is named after the project.
-if (kind.orElse(BundleKind.FLASK) != BundleKind.FLASK) return List.of();
-return fitting(files, files.sizes().keySet().stream().filter(path -> path.matches("\\w+/__init__\\.py")).toList(), Optional.of(BundleKind.FLASK));
-}
+        List<String> nested =
+                fitting(files, NESTED_MAIN_FILES.stream().filter(files::has).toList(), kind);
+        if (!nested.isEmpty()) return List.of(nested.getFirst());
+        // Flask's tutorial creates the app in a package that is named after the project.
+        if (kind.orElse(BundleKind.FLASK) != BundleKind.FLASK) return List.of();
+        return fitting(
+                files,
+                files.sizes().keySet().stream()
+                        .filter(path -> path.matches("\\w+/__init__\\.py"))
+                        .toList(),
+                Optional.of(BundleKind.FLASK));
+    }
 
-private static List<String> fitting(AppFiles files, List<String> paths, Optional<BundleKind> kind)
+    private static List<String> fitting(AppFiles files, List<String> paths, Optional<BundleKind> kind)
             throws IOException {
         List<String> fitting = new ArrayList<>();
         for (String file : paths) {

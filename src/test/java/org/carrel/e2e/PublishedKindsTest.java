@@ -215,8 +215,8 @@ class PublishedKindsTest {
     }
 
     @ParameterizedTest
-@ValueSource(strings = {"servable()", "show(port=5006)"})
-void panel(String start) throws Exception {
+    @ValueSource(strings = {"servable()", "show(port=5006)"})
+    void panel(String start) throws Exception {
         responds("python-panel", "app", "app.py", """
                 import panel
                 button = panel.widgets.Button(name="Add one")
@@ -284,10 +284,12 @@ void panel(String start) throws Exception {
                 "",
                 Map.of(
                         "_quarto.yml",
-                        "project: {render: [script.py]}\n", "script.py", "# %% [markdown]\n# ---\n# title: A\n# ---\n\n# %%\nprint('sum', 40 + 2)\n"));
-}
+                        "project: {render: [script.py]}\n",
+                        "script.py",
+                        "# %% [markdown]\n# ---\n# title: A\n# ---\n\n# %%\nprint('sum', 40 + 2)\n"));
+    }
 
-@Test
+    @Test
     void quarto_with_shiny_for_r() throws Exception {
         responds("quarto-shiny", "a.qmd", "a.qmd", """
                 ---
@@ -308,7 +310,7 @@ void panel(String start) throws Exception {
     void quarto_with_shiny_for_python() throws Exception {
         responds("quarto-shiny", "a.qmd", "a.qmd", """
                 ---
-                format: dashboard
+                format: html
                 server: shiny
                 ---
                 ```{python}
@@ -338,7 +340,11 @@ void panel(String start) throws Exception {
 
     /// @return the app
     private static String publish(String mode, String entry, Map<String, String> files) throws Exception {
-        Map<String, Object> manifest = Map.of("metadata", Map.of("appmode", mode, "entrypoint", entry), "quarto", Map.of("engines", List.of(files.toString().contains("{r}") ? "knitr" : "jupyter")));
+        Map<String, Object> manifest = Map.of(
+                "metadata",
+                Map.of("appmode", mode, "entrypoint", entry),
+                "quarto",
+                Map.of("engines", List.of(files.toString().contains("{r}") ? "knitr" : "jupyter")));
         Map<String, String> all = new HashMap<>(files);
         all.put("manifest.json", Json.text(manifest));
         String app = mode + "-" + ++appCount;
@@ -381,7 +387,7 @@ void panel(String start) throws Exception {
         for (String host : new String[] {"127.0.0.1", "localhost"})
             try (Page page = browser.newPage()) {
                 page.setDefaultTimeout(90_000);
-// pages name scripts of the web
+                // pages name scripts of the web
                 page.route(address -> !address.contains(":" + port + "/"), Route::abort);
                 String portal = "http://" + host + ":" + port;
                 page.request()

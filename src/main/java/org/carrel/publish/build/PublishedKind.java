@@ -157,7 +157,7 @@ enum PublishedKind {
     /// Which it can't do without, whether or not the bundle names them.
     List<String> packages(Tool tool) {
         if (tool == Tool.QUARTO) return List.of();
-if (this == QUARTO) return tool == Tool.R ? List.of("rmarkdown") : List.of("nbclient", "ipykernel", "pyyaml");
+        if (this == QUARTO) return tool == Tool.R ? List.of("rmarkdown") : List.of("nbclient", "ipykernel", "pyyaml");
         return needs(tool) ? packages : List.of();
     }
 
