@@ -16,6 +16,7 @@ sh "${0%/*}/render.sh" "$kind" in-place
 # Rendered files are not users' data, so they are added to the files that collect.pl does not report.
 [ -z "${CARREL_WORKING_COPY:-}" ] || find . -type f -printf '%s %Ts %P\0' >>"$TMPDIR/.app/copied"
 CARREL_ENTRY=$(cat "$TMPDIR/result/.entry")
+export CARREL_ENTRY
 case $kind in
 *-shiny) ;;
 *) cd "$TMPDIR/result" ;;
