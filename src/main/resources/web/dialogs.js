@@ -12,14 +12,15 @@ await new Promise((settle) => {
 });
 
 /**
- * Opens a modal dialog; Esc, a click beside it and `close` end it; the browser gives the focus back.
+ * Opens a modal dialog; Esc and `close` end it, and the browser gives the focus back. A click beside the dialog closes
+ * it only if it has no field, so that a stray click loses nothing.
  * @param {string} title
  * @param {any[]} matter
  * @return {HTMLDialogElement}
  */
 export function dialog(title, ...matter) {
   const box = h("dialog", { "aria-labelledby": "dialog-title" }, h("h2", { id: "dialog-title" }, title), ...matter);
-  box.addEventListener("click", (/** @type {Event} */ event) => event.target === box && box.close());
+  box.addEventListener("click", (/** @type {Event} */ event) => event.target === box && !box.querySelector("input, textarea") && box.close());
   box.addEventListener("close", () => box.remove());
   // one that has just been closed hears of it with the next frame, and would lend this one its title until then
   for (const closed of document.querySelectorAll("dialog:not([open])")) closed.remove();

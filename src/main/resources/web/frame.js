@@ -3,7 +3,7 @@ import { mark, sign } from "./art.js";
 import { facts, remember, signOut, stillIn } from "./api.js";
 import { fill, h } from "./dom.js";
 import { tell, when } from "./signed.js";
-import { t } from "./words.js";
+import { t, userName } from "./words.js";
 
 const THEMES = ["auto", "light", "dark"];
 const THEME_SIGNS = { auto: "auto", light: "sun", dark: "moon" };
@@ -92,7 +92,7 @@ function choices(me) {
     {},
     languageChoice(),
     themeButton(),
-    me && h("a.who", { href: "/account", title: t("frame.signed-in", { user: me.user }) }, me.user),
+    me && h("a.who", { href: "/account", title: t("frame.signed-in", { user: userName(me.user) }) }, me.name ?? userName(me.user)),
     me && h("button.quiet.leave", { type: "button", onclick: leave, "aria-label": t("frame.sign-out") }, sign("leave"), h("span", {}, t("frame.sign-out"))),
   );
 }

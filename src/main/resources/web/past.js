@@ -8,7 +8,7 @@ import { zoneHint } from "./zone.js";
 /** @typedef {{ items: any[], silent: string[], older?: string }} Found as the API answers */
 /** @typedef {(name: string, values?: Record<string, any>) => string} Words of one page: its columns, `title`, `about`, `none`, `silent` */
 
-const USER = /^[a-z_][a-z0-9_.@-]{0,63}$/;
+const USER = /^[a-z0-9_][a-z0-9_.@-]{0,63}$/;
 export const asked = new URLSearchParams(location.search);
 
 export const userField = () => field("user", { autocomplete: "off", autocapitalize: "none", spellcheck: "false" });

@@ -4,9 +4,9 @@ import { proven } from "./confirm.js";
 import { dialog } from "./dialogs.js";
 import { fill, h } from "./dom.js";
 import { confirm, frame, nameTab, toast } from "./frame.js";
-import { ago, at, has, n, t } from "./words.js";
+import { ago, at, has, n, t, userName } from "./words.js";
 
-/** @typedef {{ user: string, groups: string[], from: string, state: string, seen?: string }} User */
+/** @typedef {{ user: string, groups: string[], from: string, state: string, seen?: string, name?: string, email?: string }} User */
 
 const { me: told, mail, proxies = [] } = facts();
 const me = told ?? (await askMe());
@@ -32,6 +32,7 @@ main.append(
       h("button.primary", { type: "button", onclick: add }, t("people.add")),
       h("button.plain", { type: "button", onclick: importList }, t("people.import")),
       h("button.plain", { type: "button", onclick: inviteMany }, t("people.invite-many")),
+      h("button.plain", { type: "button", onclick: inviteAgain }, t("roster.links")),
     ),
   ),
   h("div.section-head", {}, count, h("div.row.filters", {}, h("div.search", {}, filter))),
@@ -53,9 +54,9 @@ async function load() {
 
 function show() {
   const wanted = filter.value.trim().toLowerCase().split(/\s+/);
-  const found = users.filter((one) => wanted.every((word) => `${one.user} ${one.groups.join(" ")} ${one.from} ${one.state}`.toLowerCase().includes(word)));
+  const found = users.filter((one) => wanted.every((word) => `${one.user} ${one.name ?? ""} ${one.email ?? ""} ${one.groups.join(" ")} ${one.from} ${one.state}`.toLowerCase().includes(word)));
   fill(rows, ...found.slice(0, SHOWN_MOST).map(row));
-  fill(count, n("people.count", found.length));
+  fill(count, found.length > SHOWN_MOST ? t("people.count-shown", { shown: SHOWN_MOST, count: found.length }) : n("people.count", found.length));
 }
 
 /** @param {User} one */
@@ -64,7 +65,7 @@ function row(one) {
   return h(
     "tr",
     { key: one.user },
-    h("th", { scope: "row", class: "c-owner" }, one.user),
+    h("th", { scope: "row", class: "c-owner", title: one.email }, userName(one.user), one.name && h("p.hint", {}, one.name)),
     cell("state", h("span.chip", { class: `chip ${CHIPS[/** @type {keyof typeof CHIPS} */ (one.state)] ?? ""}` }, t(`people.state.${one.state}`))),
     cell("from", has(`people.from.${one.from}`) ? t(`people.from.${one.from}`) : one.from),
     cell("groups", one.groups.join(", ") || "–"),
@@ -155,7 +156,7 @@ function field(name, label, more = {}) {
 const groupsOf = (typed) => String(typed.get("groups")).split(/[\s,;]+/).filter(Boolean);
 
 function add() {
-  ask(t("people.add"), t("people.add"), [field("user", t("signin.user"), { required: true, maxlength: "64", pattern: "[a-z_][a-z0-9_.@\\-]*" }), field("groups", t("people.column.groups"))], async (typed) => {
+  ask(t("people.add"), t("people.add"), [field("user", t("signin.user"), { required: true, maxlength: "64", pattern: "[a-z0-9_][a-z0-9_.@\\-]*" }), field("groups", t("people.column.groups"))], async (typed) => {
     const user = String(typed.get("user"));
     const made = await change(() => post("/users", { user, groups: groupsOf(typed) }));
     if (made) links(t("people.link.title", { user }), [made.link], t("people.link.hint", { time: at(made.expires) }));
@@ -185,6 +186,17 @@ function inviteMany() {
   });
 }
 
+function inviteAgain() {
+  ask(t("roster.links"), t("people.make-links"), [h("p", {}, t("people.links.what")), field("group", t("people.links.group"), { maxlength: "64" })], async (typed) => {
+    const group = String(typed.get("group")).trim();
+    const made = await change(() => post(`/invitation-links${group && `?${new URLSearchParams({ group })}`}`));
+    if (!made) return;
+    const invitations = made.items.map((/** @type {{ user: User }} */ item) => ({ ...item, ...item.user }));
+    if (invitations.length === 0) toast(t("people.links.none"));
+    else (await import("./invitationlinks.js")).showInvitations(invitations, links, t("roster.hand-out"));
+  });
+}
+
 /** Those that were made for the group that stands in the form. */
 async function endLinks(/** @type {{ target: HTMLButtonElement }} */ { target }) {
   const group = /** @type {HTMLInputElement} */ (target.form?.elements.namedItem("group"));
@@ -207,13 +219,14 @@ async function importList() {
  * @param {string} title
  * @param {string[]} lines to be copied
  * @param {string} hint
+ * @param {HTMLElement} [action] another button
  */
-function links(title, lines, hint) {
+function links(title, lines, hint, action) {
   const area = /** @type {HTMLTextAreaElement} */ (h("textarea", { readonly: true, "aria-label": title }));
   area.value = lines.join("\n");
   const copy = h("button.primary", { type: "button", autofocus: true }, t("people.copy"));
   const close = h("button.plain", { type: "button" }, t("frame.close"));
-  const box = dialog(title, area, h("p.hint", {}, hint), h("div.row.end", {}, close, copy));
+  const box = dialog(title, area, h("p.hint", {}, hint), h("div.row.end", {}, close, action, copy));
   box.classList.add("wide");
   close.onclick = () => box.close();
   copy.onclick = async () => {

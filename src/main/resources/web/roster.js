@@ -1,15 +1,18 @@
-// A class list: chosen, looked at, and taken over.
+// Importing a class list: the file, the preview and the result.
 import { upload } from "./api.js";
 import { dialog } from "./dialogs.js";
 import { h } from "./dom.js";
-import { n, t } from "./words.js";
+import { toast } from "./frame.js";
+import { showInvitations } from "./invitationlinks.js";
+import { n, t, userName } from "./words.js";
 
-/** @typedef {{ line: number, user?: string, name?: string, groups: string[], what: string, why?: string, link?: string, mailed: boolean }} Line */
-/** @typedef {{ items: Line[], guessed?: string }} Roster */
+/** @typedef {{ line: number, user?: string, name?: string, groups: string[], what: string, why?: string, note?: string, link?: string, mailed: boolean }} Line */
+/** @typedef {{ items: Line[], guessed?: string, headerLine?: number, columns?: { title: string, readAs: string[] }[], invited?: number, unsent?: number }} Roster */
 
 /** What the page of users lends. @typedef {{ mail: boolean, change: Function, ask: Function, field: Function, groupsOf: Function, links: Function }} Page */
 
-const SHOWN_MOST = 300;
+/** Rows that are skipped or have a note are always shown. */
+const MAX_ORDINARY_ROWS = 300;
 
 /** @param {Page} page */
 export function choose(page) {
@@ -27,10 +30,25 @@ export function choose(page) {
     how.set("apply", "true");
     if (typed.get("mail")) how.set("mail", "true");
     show(plan, async () => {
-      const done = await page.change(() => upload(`/roster?${how}`, file));
-      if (done) finish(done, page);
+      const done = await apply(() => page.change(() => upload(`/roster?${how}`, file)));
+      if (done) finish(plan, done, page, how.has("mail"));
+      else toast(t("roster.interrupted"), "bad");
     });
   });
+}
+
+/**
+ * One request sends only as many emails as it has time for, so it is repeated while it makes progress.
+ * @param {() => Promise<Roster | undefined>} request
+ */
+async function apply(request) {
+  let done = await request();
+  for (let before = Infinity; done?.unsent && done.unsent < before; ) {
+    before = done.unsent;
+    toast(t("roster.sending", { count: before }));
+    done = (await request()) ?? done;
+  }
+  return done;
 }
 
 /**
@@ -40,18 +58,21 @@ export function choose(page) {
 function show(plan, go) {
   const count = (/** @type {string} */ what) => plan.items.filter((line) => line.what === what).length;
   const changes = count("new") + count("changed");
-  const told = [...plan.items.filter((line) => line.what === "skipped"), ...plan.items.filter((line) => line.what === "new" || line.what === "changed")];
+  const toCheck = plan.items.filter((line) => line.why || line.note);
+  const ordinary = plan.items.filter((line) => !line.why && !line.note && line.what !== "same");
   const close = h("button.plain", { type: "button" }, t("frame.cancel"));
-  const take = changes > 0 && h("button.primary", { type: "button", autofocus: true }, n("roster.take", changes));
+  const take = (changes > 0 || !!plan.invited) && h("button.primary", { type: "button", autofocus: true }, changes > 0 ? n("roster.take", changes) : t("people.make-links"));
   const box = dialog(
     t("people.import"),
+    columnsOf(plan),
     plan.guessed && h("p.alert", {}, t("roster.guessed", { encoding: plan.guessed })),
-    h("p", {}, t("roster.sum", { new: count("new"), changed: count("changed"), same: count("same"), skipped: count("skipped") })),
+    h("p", {}, t("roster.sum", { new: count("new"), changed: count("changed"), same: count("same"), skipped: count("skipped") }), !!plan.invited && ` ${t("roster.invited", { count: plan.invited })}`),
     h(
       "div.table-box.roster",
       { tabindex: "0", role: "region", "aria-label": t("people.import") },
-      h("table", {}, h("tbody", {}, ...told.slice(0, SHOWN_MOST).map(row))),
+      h("table", {}, h("tbody", {}, toCheck.map(row), ordinary.slice(0, MAX_ORDINARY_ROWS).map(row))),
     ),
+    ordinary.length > MAX_ORDINARY_ROWS && h("p.hint", {}, t("roster.more", { count: ordinary.length - MAX_ORDINARY_ROWS })),
     h("div.row.end", {}, close, take),
   );
   box.classList.add("wide");
@@ -63,28 +84,51 @@ function show(plan, go) {
     };
 }
 
+/** @param {Roster} plan */
+function columnsOf({ columns = [], headerLine = 1 }) {
+  if (columns.length === 0) return h("p", {}, t("roster.no-header"));
+  const used = columns.filter(({ readAs }) => readAs.length > 0).map(({ title, readAs }) => t("roster.read-as", { title, use: readAs.map((use) => t(`roster.column.${use}`)).join(" + ") }));
+  const ignored = columns.filter(({ readAs }) => readAs.length === 0).map(({ title }) => title);
+  return h(
+    "div",
+    {},
+    h("p", {}, t("roster.columns", { columns: used.join(", ") })),
+    ignored.length > 0 && h("p.hint", {}, t("roster.ignored", { columns: ignored.join(", ") })),
+    headerLine > 1 && h("p.hint", {}, t("roster.header", { line: headerLine })),
+  );
+}
+
 /** @param {Line} line */
 function row(line) {
+  const remark = line.why ?? line.note;
   return h(
     "tr",
     {},
     h("td", {}, line.line > 0 ? t("roster.line", { line: line.line }) : ""),
     h("td", {}, t(`roster.${line.what}`)),
-    h("td", { lang: line.why ? "en" : false }, line.why ?? `${line.user}${line.name ? ` (${line.name})` : ""}`),
+    h("td.c-person", {}, line.user && userName(line.user), line.name && ` (${line.name})`, remark && h("p.remark", { lang: "en" }, remark)),
     h("td", {}, line.groups.join(", ")),
   );
 }
 
 /**
+ * @param {Roster} plan
  * @param {Roster} done
  * @param {Page} page
+ * @param {boolean} byMail
  */
-function finish(done, page) {
+function finish(plan, done, page, byMail) {
+  const announced = new Set(plan.items.filter(({ why }) => why).map(({ line }) => line));
+  const refused = done.items.filter(({ line, why }) => why && !announced.has(line));
+  if (refused.length > 0) toast(t("roster.refused", { users: namesOf(refused), why: refused[0].why }), "bad");
   const invited = done.items.filter((line) => line.link);
   if (invited.length === 0) return;
-  // tabs between the cells, so that a spreadsheet takes it as a table; there a name is never to be a formula
-  const cell = (text = "") => text.replace(/\s+/g, " ").replace(/^(?=[=+@-])/, "'");
-  const lines = invited.map((line) => [cell(line.user), cell(line.name), line.link].join("\t"));
-  const unsent = invited.filter((line) => !line.mailed).length;
-  page.links(t("roster.links"), lines, unsent < invited.length ? t("roster.sent", { sent: invited.length - unsent, unsent }) : t("roster.hand-out"));
+  const unsent = invited.filter((line) => !line.mailed);
+  const mailed = t("roster.sent", { sent: invited.length - unsent.length, unsent: namesOf(unsent) || 0 });
+  showInvitations(invited, page.links, byMail ? mailed : t("roster.hand-out"));
+}
+
+/** @param {Line[]} lines */
+function namesOf(lines) {
+  return lines.map(({ user = "" }) => userName(user)).join(", ");
 }

@@ -33,7 +33,7 @@ export function isShared(session) {
 
 /** Neither warm, nor shared, nor a copy of a service; visitors are persons, and have one name once it has ended. */
 export function isPersons(session) {
-  return !session.owner.startsWith("_") || session.owner.startsWith("_visitor");
+  return !/^_(?!\d|visitor)/.test(session.owner);
 }
 
 /** The start by which a new version of a published app is tried. */

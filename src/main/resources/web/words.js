@@ -42,6 +42,11 @@ export function n(key, count, values = {}) {
   return t(form in bundle ? form : `${key}.other`, { count: plain.format(count), ...values });
 }
 
+/** A student number is stored with an underscore in front, which nobody needs to see or type. */
+export function userName(user) {
+  return user.replace(/^_(?=\d)/, "");
+}
+
 export function has(key) {
   return key in bundle;
 }

@@ -18,7 +18,7 @@ public final class ApiClient {
     private static final int MAX_ANSWER = 64 * 1024 * 1024;
     private static final Duration SILENCE = Duration.ofSeconds(30);
     private static final Duration STREAM_SILENCE = Duration.ofSeconds(60);
-    /// the server reads all of an archive again before it answers
+    /// The server processes a whole archive or class list before it responds.
     private static final Duration UPLOAD_SILENCE = Duration.ofMinutes(5);
 
     private final ServerAddress address;
@@ -82,7 +82,10 @@ public final class ApiClient {
 
     /// @param mediaType of the file
     public <T> T postFile(String path, String mediaType, byte[] file, Class<T> type) throws IOException {
-        return Json.readAnswer(send("POST", path, file, "application/json", "Content-Type: " + mediaType), type);
+        List<String> fields = fields("application/json");
+        fields.add("Content-Type: " + mediaType);
+        return Json.readAnswer(
+                answer(HttpExchange.send(address, tls, "POST", path, fields, file, UPLOAD_SILENCE)), type);
     }
 
     /// For what is too large to be held in memory.
@@ -127,10 +130,9 @@ public final class ApiClient {
         }
     }
 
-    private byte[] send(String method, String path, byte[] body, String accept, String... more) throws IOException {
-        List<String> fields = fields(accept);
-        fields.addAll(List.of(more));
-        return answer(HttpExchange.send(address, tls, method, path, fields, body, SILENCE));
+    private byte[] send(String method, String path, byte[] body, String accept) throws IOException {
+
+        return answer(HttpExchange.send(address, tls, method, path, fields(accept), body, SILENCE));
     }
 
     private static byte[] answer(HttpExchange exchange) throws IOException {

@@ -60,6 +60,7 @@ public final class ApiWords {
     public static final String USERS = ROOT + "/users";
     /// takes a class list
     public static final String ROSTER = ROOT + "/roster";
+    public static final String INVITATION_LINKS = ROOT + "/invitation-links";
     /// links by which many become users
     public static final String OPEN_INVITATIONS = ROOT + "/open-invitations";
     /// header in which a page returns that token

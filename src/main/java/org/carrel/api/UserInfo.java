@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///              `disabled`
 /// @param since was added, or signed in for the first time
 /// @param seen  signed in last, to the hour
+/// @param name  the real name, from a class list
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record UserInfo(
         String user,
@@ -18,4 +19,6 @@ public record UserInfo(
         String from,
         String state,
         @Nullable Instant since,
-        @Nullable Instant seen) {}
+        @Nullable Instant seen,
+        @Nullable String name,
+        @Nullable String email) {}

@@ -24,8 +24,7 @@ public interface Authenticator {
         static Optional<UserId> user(String name) {
             // before lower case is made: the Kelvin sign would become a k
             if (!name.chars().allMatch(c -> c < 0x80)) return Optional.empty();
-            String lower = name.toLowerCase(Locale.ROOT);
-            return UserId.isWellFormed(lower) ? Optional.of(new UserId(lower)) : Optional.empty();
+            return UserId.ofTyped(name.toLowerCase(Locale.ROOT));
         }
 
         @Override

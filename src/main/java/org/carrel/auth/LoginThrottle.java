@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.domain.user.UserId;
 
 /// Slows down who guesses passwords: for each user and for each address some attempts are free, then each one
 /// doubles the wait, up to a minute, so that nobody can shut a user out for long. Forgotten after 15 quiet minutes.
@@ -59,7 +60,8 @@ final class LoginThrottle {
     }
 
     private static String byUser(String name) {
-        return "user " + name.toLowerCase(Locale.ROOT);
+        String lower = name.toLowerCase(Locale.ROOT);
+        return "user " + UserId.ofTyped(lower).map(UserId::value).orElse(lower);
     }
 
     private Duration left(String key, Instant now) {

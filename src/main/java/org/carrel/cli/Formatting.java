@@ -5,12 +5,15 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.carrel.api.ApiWords;
 
 /// How things are shown to people: tables, times, sizes, colours. Whatever came from a server is stripped of control
 /// characters first, so that it can't play tricks with the terminal.
 final class Formatting {
     private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB");
+    /// A spreadsheet that expects another separator ignores the quotes, so a cell can start after any separator.
+    private static final Pattern FORMULA_START = Pattern.compile("(?:^|[,;|])[ \"]*+(?=[=+@-])");
 
     private Formatting() {}
 
@@ -68,11 +71,10 @@ final class Formatting {
         return clean.toString();
     }
 
-    /// RFC 4180; and what a spreadsheet would take for a formula stays a text.
+    /// Quotes as in RFC 4180, and keeps a spreadsheet from reading any part of the text as a formula.
     static String csv(String text) {
-        String clean = clean(text);
-        if (clean.matches("[=+@-].*")) clean = "'" + clean;
-        return clean.matches("[^,\"]*") ? clean : "\"" + clean.replace("\"", "\"\"") + "\"";
+        String clean = FORMULA_START.matcher(clean(text)).replaceAll("$0'");
+        return clean.matches("[^,;\"]*") ? clean : "\"" + clean.replace("\"", "\"\"") + "\"";
     }
 
     private static String line(List<String> cells, int[] width) {

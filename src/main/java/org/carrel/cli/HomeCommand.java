@@ -92,7 +92,7 @@ final class HomeCommand implements Callable<Integer> {
     }
 
     private static String path(String user) throws Failure {
-        if (!user.matches("[a-z_][a-z0-9_.@-]{0,63}"))
+        if (!user.matches("[a-z0-9_][a-z0-9_.@-]{0,63}"))
             throw new Failure(Exit.USAGE, "\"" + Formatting.clean(user) + "\" is not a valid user name.");
         return ApiWords.HOMES + "/" + user;
     }

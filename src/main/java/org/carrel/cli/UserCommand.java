@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.carrel.api.ApiClient;
@@ -57,6 +58,7 @@ final class UserCommand implements Runnable {
                 .addSubcommand("list", new Listing(environment))
                 .addSubcommand("add", new Add(environment))
                 .addSubcommand("import", new UserImportCommand(environment))
+                .addSubcommand("links", new UserLinksCommand(environment))
                 .addSubcommand("invite", new Invite(environment))
                 .addSubcommand("groups", new Groups(environment))
                 .addSubcommand("password", new Password(environment))
@@ -73,11 +75,11 @@ final class UserCommand implements Runnable {
     }
 
     private static String path(String user) throws Failure {
-        if (!user.matches("[a-z_][a-z0-9_.@-]{0,63}"))
+        if (!user.matches("[a-z0-9_][a-z0-9_.@-]{0,63}"))
             throw new Failure(
                     Exit.USAGE,
                     "\"" + Formatting.clean(user) + "\" is not a valid user name. Use 1 to 64 characters"
-                            + " (`a-z 0-9 _ . @ -`), starting with a letter.");
+                            + " (`a-z 0-9 _ . @ -`), starting with a letter or a digit.");
         return ApiWords.USERS + "/" + user;
     }
 
@@ -115,7 +117,7 @@ final class UserCommand implements Runnable {
             if (server.json) environment.out().println(Json.pretty(Map.of("items", users)));
             else
                 Formatting.table(
-                                List.of("USER", "STATE", "FROM", "GROUPS", "LAST SEEN"),
+                                List.of("USER", "STATE", "FROM", "GROUPS", "LAST SEEN", "NAME"),
                                 users.stream().map(this::row).toList(),
                                 environment.colours())
                         .forEach(environment.out()::println);
@@ -126,7 +128,13 @@ final class UserCommand implements Runnable {
             String seen = user.seen() == null
                     ? ""
                     : Formatting.ago(user.seen(), environment.clock().instant());
-            return List.of(user.user(), user.state(), user.from(), String.join(",", user.groups()), seen);
+            return List.of(
+                    user.user(),
+                    user.state(),
+                    user.from(),
+                    String.join(",", user.groups()),
+                    seen,
+                    Objects.requireNonNullElse(user.name(), ""));
         }
     }
 

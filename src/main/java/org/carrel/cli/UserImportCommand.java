@@ -6,9 +6,10 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.carrel.api.ApiClient;
 import org.carrel.api.ApiWords;
@@ -36,8 +37,6 @@ import picocli.CommandLine.Parameters;
         })
 final class UserImportCommand implements Callable<Integer> {
     private static final int BYTES_MOST = 1 << 20;
-    /// How many lines are shown of what needs no decision.
-    private static final int SHOWN_MOST = 40;
 
     private final CommandEnvironment environment;
 
@@ -77,18 +76,18 @@ final class UserImportCommand implements Callable<Integer> {
 
     private int take(ApiClient client, byte[] list) throws IOException, Failure {
         RosterInfo plan = send(client, list, "");
-        if (!server.options.json) show(plan);
-        long changes = count(plan, "new") + count(plan, "changed");
-        if (changes == 0) {
+        RosterPreview preview = new RosterPreview(plan);
+        if (!server.options.json) preview.lines(environment.colours()).forEach(environment.err()::println);
+        if (preview.changes() == 0 && !(preview.invited() > 0 && isAgreed("Create new invitation links?"))) {
             if (server.options.json) environment.out().println(Json.pretty(plan));
             else environment.err().println("There are no changes to import.");
             return Exit.OK.code();
         }
-        if (!yes && !environment.isAgreed("Import these users? [y/N] "))
+        if (preview.changes() > 0 && !isAgreed("Import these users?"))
             throw new Failure(Exit.FAILED, "No users were imported. To skip the confirmation prompt, use --yes.");
-        RosterInfo done = send(client, list, "apply=true" + (mail ? "&mail=true" : ""));
+        RosterInfo done = apply(client, list);
         if (server.options.json) environment.out().println(Json.pretty(done));
-        else links(done);
+        else report(plan, done);
         return Exit.OK.code();
     }
 
@@ -99,63 +98,70 @@ final class UserImportCommand implements Callable<Integer> {
                 ApiWords.ROSTER + (query.isEmpty() ? "" : "?" + query), "text/csv", list, RosterInfo.class);
     }
 
-    private void show(RosterInfo plan) {
-        if (plan.guessed() != null)
+    private boolean isAgreed(String question) {
+        return yes || environment.isAgreed(question + " [y/N] ");
+    }
+
+    private RosterInfo apply(ApiClient client, byte[] list) throws IOException {
+        try {
+            return mail ? applyAndMail(client, list) : send(client, list, "apply=true");
+        } catch (IOException interrupted) {
             environment
                     .err()
-                    .println("Carrel guessed that the file's encoding is " + Formatting.clean(plan.guessed())
-                            + ". If names look wrong, save the file as \"CSV UTF-8\".");
-        List<List<String>> rows = new ArrayList<>();
-        for (RosterLine line : plan.items())
-            if (!line.what().equals("same") && (line.what().equals("skipped") || rows.size() < SHOWN_MOST))
-                rows.add(List.of(
-                        line.line() == 0 ? "" : Integer.toString(line.line()),
-                        line.what(),
-                        Objects.requireNonNullElse(line.user(), ""),
-                        Objects.requireNonNullElse(line.name(), ""),
-                        line.why() == null ? String.join(",", line.groups()) : line.why()));
-        if (!rows.isEmpty())
-            Formatting.table(List.of("LINE", "WHAT", "USER", "NAME", "GROUPS"), rows, environment.colours())
-                    .forEach(environment.err()::println);
+                    .println(
+                            "The import may be incomplete. Run the same command again to finish it and to get the links.");
+            throw interrupted;
+        }
+    }
+
+    /// One request sends only as many emails as it has time for, so it is repeated while it makes progress.
+    private RosterInfo applyAndMail(ApiClient client, byte[] list) throws IOException {
+        RosterInfo first = send(client, list, "apply=true&mail=true");
+        RosterInfo last = first;
+        Set<String> mailed = new HashSet<>();
+        while (mailed.addAll(usersWithLink(last, true)) && Objects.requireNonNullElse(last.unsent(), 0) > 0) {
+            environment.err().println("Emails left to send: " + last.unsent() + ".");
+            last = send(client, list, "apply=true&mail=true");
+        }
+        List<RosterLine> lines = first.items().stream()
+                .map(line -> line.link() != null && mailed.contains(line.user()) ? line.asMailed() : line)
+                .toList();
+        return new RosterInfo(
+                lines, first.guessed(), first.headerLine(), first.columns(), first.invited(), last.unsent());
+    }
+
+    private static List<String> usersWithLink(RosterInfo done, boolean mailed) {
+        return done.items().stream()
+                .filter(line -> line.link() != null && line.mailed() == mailed)
+                .map(line -> String.valueOf(line.user()))
+                .toList();
+    }
+
+    private void report(RosterInfo plan, RosterInfo done) {
+        InvitationLink.print(
+                done.items().stream()
+                        .filter(it -> it.link() != null)
+                        .map(it -> new InvitationLink(it.user(), it.name(), it.link(), it.email(), it.expires()))
+                        .toList(),
+                csv,
+                environment);
+        Set<RosterLine> announced = Set.copyOf(plan.items());
+        for (RosterLine line : done.items())
+            if (line.why() != null && !announced.contains(line))
+                environment
+                        .err()
+                        .println(Formatting.clean("Line " + line.line() + " was skipped: " + line.why() + "."));
+        if (!mail) return;
         environment
                 .err()
-                .println("New users: " + count(plan, "new") + ", existing users added to groups: "
-                        + count(plan, "changed") + ", unchanged: " + count(plan, "same") + ", skipped: "
-                        + count(plan, "skipped") + ".");
-    }
-
-    private void links(RosterInfo done) {
-        List<RosterLine> links =
-                done.items().stream().filter(it -> it.link() != null).toList();
-        if (csv) environment.out().println("user,name,link");
-        for (RosterLine each : links) {
-            List<String> cells = List.of(
-                    Objects.requireNonNullElse(each.user(), ""),
-                    Objects.requireNonNullElse(each.name(), ""),
-                    Objects.requireNonNullElse(each.link(), ""));
-            environment
-                    .out()
-                    .println(
-                            csv
-                                    ? String.join(
-                                            ",",
-                                            cells.stream().map(Formatting::csv).toList())
-                                    : Formatting.clean(cells.getFirst()) + "  " + Formatting.clean(cells.getLast()));
-        }
-        long unsent = links.stream().filter(it -> !it.mailed()).count();
-        if (mail && unsent > 0)
+                .println("Links emailed now or in the last hour: "
+                        + usersWithLink(done, true).size() + ".");
+        List<String> unsent = usersWithLink(done, false);
+        if (!unsent.isEmpty())
             environment
                     .err()
-                    .println(
-                            "Links that could not be emailed: " + unsent + ". Send these links to the users yourself.");
-        if (!links.isEmpty())
-            environment
-                    .err()
-                    .println("Each link lets one user set a password. Anyone who has a link can sign in as that user.");
-    }
-
-    private static long count(RosterInfo plan, String what) {
-        return plan.items().stream().filter(it -> it.what().equals(what)).count();
+                    .println(Formatting.clean("Links that could not be emailed: " + unsent.size() + " ("
+                            + String.join(", ", unsent) + "). Run the command again, or send these links yourself."));
     }
 
     private static byte[] read(Path file) throws IOException, Failure {

@@ -541,12 +541,13 @@ final class AppReader {
     }
 
     static UserId user(String text) {
-        if (!UserId.isWellFormed(text))
+        Optional<UserId> user = UserId.ofTyped(text);
+        if (user.isEmpty())
             throw new InvalidValueException(
                     "must contain user names of 1 to 64 characters (a-z, 0-9 and `_ . @ -`); each"
-                            + " name must start with a letter or `_` and must not be a reserved name",
+                            + " name must start with a letter, a digit or `_` and must not be a reserved name",
                     text);
-        return new UserId(text);
+        return user.get();
     }
 
     static String group(String text) {

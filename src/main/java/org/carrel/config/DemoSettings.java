@@ -121,6 +121,7 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
         Settings settings = new Settings(
                 List.of(new Listen("127.0.0.1", port)),
                 List.of(),
+                Optional.empty(),
                 Optional.of("localhost"),
                 usersFile(defaultPaths),
                 List.of(),

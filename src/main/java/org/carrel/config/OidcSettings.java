@@ -110,7 +110,7 @@ public record OidcSettings(
         return Map.copyOf(parameters);
     }
 
-    private static URI portal(String text) {
+    static URI portal(String text) {
         if (!PORTAL.matcher(text).matches())
             throw new InvalidValueException("must be a URL without a path, such as https://r.lab.example", text);
         return URI.create(text);

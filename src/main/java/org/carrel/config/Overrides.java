@@ -24,6 +24,7 @@ final class Overrides {
     static final List<String> PATHS = List.of(
             "listen",
             "hosts",
+            "public-url",
             "sessions.accounts",
             "sessions.domain",
             "sessions.logs",

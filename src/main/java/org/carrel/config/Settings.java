@@ -28,6 +28,7 @@ import org.carrel.trust.Role;
 /// what each key means.
 /// @param listen          where the gateway listens, at least one
 /// @param hosts           more names the portal answers to, lower case; localhost and own addresses always count
+/// @param publicUrl       where browsers reach the portal, if that cannot be derived; see [#portal()]
 /// @param contentDomain   below which each session has its own origin, without `*.`; empty: path mode
 /// @param usersFile       names, hashed passwords and groups
 /// @param providers       ways to sign in beside it, at most 16
@@ -59,6 +60,7 @@ import org.carrel.trust.Role;
 public record Settings(
         List<Listen> listen,
         List<String> hosts,
+        Optional<URI> publicUrl,
         Optional<String> contentDomain,
         Path usersFile,
         List<ProviderSettings> providers,
@@ -109,9 +111,14 @@ public record Settings(
     /// The portal as browsers reach it, never as a request says it: behind a proxy that has the certificate, that is by
     /// https at its usual port.
     public URI portal() {
+        return portal(listen.getFirst().port());
+    }
+
+    /// @param port that Carrel listens on
+    public URI portal(int port) {
+        if (publicUrl.isPresent()) return publicUrl.get();
         String host = hosts.isEmpty() ? "localhost" : hosts.getFirst();
         if (tls.isEmpty() && !hosts.isEmpty() && !trustedProxies.isEmpty()) return URI.create("https://" + host);
-        int port = listen.getFirst().port();
         boolean usual = port == (tls.isPresent() ? 443 : 80);
         return URI.create((tls.isPresent() ? "https://" : "http://") + host + (usual ? "" : ":" + port));
     }
@@ -159,6 +166,7 @@ public record Settings(
         return new Settings(
                 listen,
                 hosts,
+                publicUrl,
                 contentDomain,
                 usersFile,
                 providers,

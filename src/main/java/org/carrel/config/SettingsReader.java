@@ -2,6 +2,7 @@ package org.carrel.config;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -104,6 +105,7 @@ final class SettingsReader {
         Settings settings = new Settings(
                 listen,
                 hosts,
+                publicUrl(top, hosts),
                 domain,
                 users,
                 providers,
@@ -138,6 +140,13 @@ final class SettingsReader {
                 NoticeReader.read(top));
         top.done();
         return settings;
+    }
+
+    private static Optional<URI> publicUrl(SectionReader top, List<String> hosts) {
+        Optional<URI> url = top.value("public-url", text -> OidcSettings.portal(text.replaceFirst("/$", "")));
+        if (url.isPresent() && !hosts.contains(String.valueOf(url.get().getHost())))
+            top.error("public-url", "must use one of the names in `hosts`; add its host name to `hosts`");
+        return url;
     }
 
     private static Optional<Settings.Tls> tls(SectionReader top, Path base) {

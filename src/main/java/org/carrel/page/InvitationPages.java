@@ -63,7 +63,7 @@ final class InvitationPages {
                                 new InvitationFacts(
                                         means.title(),
                                         code,
-                                        user.map(UserId::value).orElse(null),
+                                        user.map(UserId::forClients).orElse(null),
                                         typed.isEmpty() || typed.length() > 64 ? null : typed,
                                         why.isEmpty() ? null : why));
             case Found.Over() ->

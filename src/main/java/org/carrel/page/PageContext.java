@@ -95,7 +95,8 @@ record PageContext(
                 who.user().value(),
                 who.groups().stream().sorted().toList(),
                 who.isAdmin(),
-                auth.csrf().tokenFor(request.head()));
+                auth.csrf().tokenFor(request.head()),
+                users.realNameOf(who.user()).orElse(null));
     }
 
     String titleOf(AppId app) {

@@ -51,6 +51,11 @@ public interface Accounts {
     /// @return empty if the account was removed and not handed over, or if this node has not received it yet
     Optional<UserId> nameOf(AccountId account);
 
+    /// The person's name from a class list. Only gateways know it.
+    default Optional<String> realNameOf(AccountId account) {
+        return Optional.empty();
+    }
+
     /// Stays true after a hand-over. False for an account that this node has not received yet.
     boolean isRemoved(AccountId account);
 

@@ -1,8 +1,11 @@
 package org.carrel.port;
 
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.carrel.domain.access.UserStatus;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.user.AccountId;
@@ -42,6 +45,18 @@ public record UserStatuses(Accounts accounts, Function<UserId, UserStatus> byNam
     /// @return empty for owners that are not users, such as services and visitors
     public Optional<AccountId> accountOf(Owner owner) {
         return owner instanceof UserId name ? Optional.of(accounts.idOf(name)) : Optional.empty();
+    }
+
+    /// The real name of the user who has this user name now.
+    public Optional<String> realNameOf(Owner user) {
+        return accountOf(user).flatMap(accounts::realNameOf);
+    }
+
+    /// The real names that are known of these users, by user name.
+    public Map<String, String> realNamesOf(Stream<? extends Owner> users) {
+        Map<String, String> names = new TreeMap<>();
+        users.forEach(user -> realNameOf(user).ifPresent(name -> names.put(user.value(), name)));
+        return names;
     }
 
     /// Increases whenever a result may have changed.

@@ -195,7 +195,13 @@ public final class Api implements Handler {
                 new OwnAccountResources(parts.users(), freshProof, parts.confirmations(), parts.audit()).routes());
         InvitationAddress invitationAddress = new InvitationAddress(parts.local());
         routes.addAll(new UserResources(parts.users(), invitationAddress, parts.audit()).routes());
-        routes.addAll(new RosterResources(parts.users(), invitationAddress, parts.audit()).routes());
+        routes.addAll(new RosterResources(
+                        parts.users(),
+                        invitationAddress,
+                        parts.audit(),
+                        parts.catalogue(),
+                        parts.ledger().time())
+                .routes());
         OpenApi document = new OpenApi(parts.version(), this::routes);
         routes.add(Route.get(ApiWords.OPENAPI, "openapi", "Get this OpenAPI document")
                 .to(AccessRule.ANYONE)

@@ -268,7 +268,7 @@ final class PublishedResources {
         if (names == null) return old;
         Predicate<UserId> known = people.or(old::contains);
         String unknown = texts(names).stream()
-                .filter(name -> !UserId.isWellFormed(name) || !known.test(new UserId(name)))
+                .filter(name -> UserId.ofTyped(name).filter(known).isEmpty())
                 .map(name -> "\"" + Api.shown(name) + "\"")
                 .sorted()
                 .limit(NAMED_MOST)
@@ -276,7 +276,7 @@ final class PublishedResources {
         if (!unknown.isEmpty())
             throw new IllegalArgumentException("user not found: " + unknown
                     + "; to give access to users who have never signed in, add their group instead");
-        return names.stream().map(UserId::new).collect(Collectors.toSet());
+        return names.stream().flatMap(name -> UserId.ofTyped(name).stream()).collect(Collectors.toSet());
     }
 
     private Answer setVariables(ApiCall call) throws PublishRefusal, IOException, InterruptedException {

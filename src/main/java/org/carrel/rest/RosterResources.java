@@ -1,41 +1,58 @@
 package org.carrel.rest;
 
 import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.carrel.api.ApiWords;
 import org.carrel.api.RosterInfo;
+import org.carrel.api.RosterInfo.RosterColumnInfo;
 import org.carrel.api.RosterLine;
+import org.carrel.auth.Account;
 import org.carrel.auth.invitation.UserInvitations;
+import org.carrel.auth.invitation.UserInvitations.Invitation;
 import org.carrel.auth.roster.Roster;
 import org.carrel.auth.roster.Roster.UnreadableException;
+import org.carrel.auth.roster.RosterColumn;
 import org.carrel.auth.roster.RosterImport;
 import org.carrel.auth.roster.RosterImport.Step;
 import org.carrel.auth.roster.RosterImport.What;
 import org.carrel.domain.access.AccessRule;
-import org.carrel.domain.user.UserId;
+import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.RegisteredUser;
 import org.carrel.http.Answer;
+import org.carrel.port.AppCatalog;
 import org.carrel.port.Audit;
 import org.carrel.port.Audit.Entry;
+import org.carrel.rest.InvitationLetters.Delivery;
 import org.carrel.rest.InvitationLetters.Letter;
 import org.carrel.rest.Route.Parameter;
 import org.carrel.rest.Route.Shape;
+import org.jspecify.annotations.Nullable;
 
 /// A class list: first what it would change, then changing it.
 final class RosterResources {
     private final Users users;
     private final InvitationAddress address;
     private final Audit audit;
+    private final AppCatalog catalog;
+    private final InstantSource clock;
 
-    RosterResources(Users users, InvitationAddress address, Audit audit) {
+    RosterResources(Users users, InvitationAddress address, Audit audit, AppCatalog catalog, InstantSource clock) {
         this.users = users;
         this.address = address;
         this.audit = audit;
+        this.catalog = catalog;
+        this.clock = clock;
     }
 
     List<Route> routes() {
@@ -81,64 +98,109 @@ final class RosterResources {
         } catch (UnreadableException unfit) {
             throw apiCall.refuse(400, String.valueOf(unfit.getMessage()));
         }
-        RosterImport rosterImport = new RosterImport(users.desk(), users.file());
-        List<Step> steps = apply ? rosterImport.carryOut(roster, groups) : rosterImport.plan(roster, groups);
-        if (apply) note(apiCall, steps);
-        List<RosterLine> lines = new ArrayList<>();
-        Map<UserId, String> links = apply ? links(steps, apiCall) : Map.of();
-        Set<String> mailed = mail && apply ? mail(steps, links) : Set.of();
-        for (Step step : steps) lines.add(line(step, links, mailed));
-        for (Roster.Skipped it : roster.skipped())
-            lines.add(new RosterLine(it.line(), null, null, List.of(), "skipped", it.why(), null, false));
-        lines.sort(Comparator.comparingInt(RosterLine::line));
-        return ApiCall.json(200, new RosterInfo(lines, roster.guessed().isEmpty() ? null : roster.guessed()));
+        RosterImport rosterImport = new RosterImport(users.desk(), users.file(), groups, knownGroups());
+        List<Step> steps = new ArrayList<>();
+        for (Roster.Person person : roster.people()) {
+            Step step = apply ? rosterImport.carryOut(person) : rosterImport.plan(person);
+            if (apply) note(apiCall, step);
+            steps.add(step);
+        }
+        Map<Step, Link> links = apply ? links(steps, apiCall) : Map.of();
+        Delivery delivery = mail && apply ? mail(links) : Delivery.NONE;
+        return ApiCall.json(200, info(roster, steps, links, delivery));
     }
 
-    /// Of those who are new and have no password yet.
-    private Map<UserId, String> links(List<Step> done, ApiCall apiCall) {
-        Map<UserId, String> links = new HashMap<>();
-        for (Step step : done)
-            if (step.what() == What.NEW && step.person().password().isEmpty())
-                users.desk()
-                        .user(step.person().user())
-                        .map(user -> users.invitations().of(user, UserInvitations.USUAL_LIFE))
-                        .ifPresent(it -> links.put(step.person().user(), address.of(it, apiCall)));
+    private Set<String> knownGroups() {
+        return Stream.concat(
+                        users.all().stream().map(Principal::groups),
+                        catalog.entries().stream()
+                                .map(entry -> entry.app().audience().groups()))
+                .flatMap(Set::stream)
+                .collect(Collectors.toSet());
+    }
+
+    private record Link(RegisteredUser user, String url, Instant expires) {}
+
+    private Map<Step, Link> links(List<Step> steps, ApiCall apiCall) {
+        Map<Step, Link> links = new LinkedHashMap<>();
+        for (Step step : steps)
+            invitee(step).ifPresent(user -> {
+                Invitation invitation = users.invitations().of(user, UserInvitations.USUAL_LIFE);
+                links.put(step, new Link(user, address.of(invitation, apiCall), invitation.expires()));
+            });
         return links;
     }
 
-    private Set<String> mail(List<Step> done, Map<UserId, String> links) throws InterruptedException {
-        List<Letter> letters = new ArrayList<>();
-        for (Step step : done) {
-            String link = links.get(step.person().user());
-            if (link != null && !step.person().mail().isEmpty())
-                letters.add(
-                        new Letter(step.person().mail(), step.person().user().value(), link));
-        }
-        return InvitationLetters.send(users.post().orElseThrow(), letters);
+    /// A row that happens to have the name of an invited administrator must not get that account's link.
+    private Optional<RegisteredUser> invitee(Step step) {
+        return users.desk()
+                .user(step.user())
+                .filter(user -> step.what() != What.SKIPPED && user.isInvited())
+                .filter(user -> step.what() == What.NEW || !user.groups().contains(Account.ADMIN_GROUP));
     }
 
-    private static RosterLine line(Step step, Map<UserId, String> links, Set<String> mailed) {
-        Roster.Person person = step.person();
+    private Delivery mail(Map<Step, Link> links) throws InterruptedException {
+        List<Letter> letters = new ArrayList<>();
+        links.forEach((step, link) -> {
+            if (!step.profile().email().isEmpty())
+                letters.add(new Letter(link.user(), step.profile().email(), link.url()));
+        });
+        return new InvitationLetters(users.post().orElseThrow(), users.desk().profiles(), clock).send(letters);
+    }
+
+    private RosterInfo info(Roster roster, List<Step> steps, Map<Step, Link> links, Delivery delivery) {
+        List<RosterLine> lines = new ArrayList<>();
+        for (Step step : steps) lines.add(line(step, Optional.ofNullable(links.get(step)), delivery));
+        for (Roster.Skipped it : roster.skipped()) lines.add(RosterLine.skipped(it.line(), it.why()));
+        lines.sort(Comparator.comparingInt(RosterLine::line));
+        long invited = steps.stream()
+                .filter(step -> step.what() != What.NEW && invitee(step).isPresent())
+                .count();
+        return new RosterInfo(
+                lines,
+                orNull(roster.guessed()),
+                roster.headerLine() == 0 ? null : roster.headerLine(),
+                roster.columns().stream().map(RosterResources::column).toList(),
+                (int) invited,
+                delivery.unsent());
+    }
+
+    private static RosterColumnInfo column(Roster.Column column) {
+        return new RosterColumnInfo(
+                column.title(), column.readAs().stream().map(RosterColumn::word).toList());
+    }
+
+    private static RosterLine line(Step step, Optional<Link> link, Delivery delivery) {
+        boolean skipped = step.what() == What.SKIPPED;
+        String notes = orNull(String.join("; ", step.notes()));
         return new RosterLine(
-                person.line(),
-                person.user().value(),
-                person.name().isEmpty() ? null : person.name(),
+                step.person().line(),
+                step.user().value(),
+                orNull(step.profile().name()),
                 step.groups().stream().sorted().toList(),
                 step.what().name().toLowerCase(Locale.ROOT),
-                step.why().isEmpty() ? null : step.why(),
-                links.get(person.user()),
-                mailed.contains(person.user().value()));
+                skipped ? notes : null,
+                link.map(Link::url).orElse(null),
+                !skipped && delivery.mailed().contains(step.user()),
+                orNull(step.profile().email()),
+                skipped ? null : notes,
+                link.map(Link::expires).orElse(null));
     }
 
-    private void note(ApiCall apiCall, List<Step> steps) {
-        for (Step step : steps)
-            if (step.what() == What.NEW || step.what() == What.CHANGED)
-                audit.note(Entry.of(
-                                step.what() == What.NEW ? Audit.What.USER_ADDED : Audit.What.USER_CHANGED,
-                                apiCall.asker().user(),
-                                Entry.OK)
-                        .with("user", step.person().user())
-                        .with("groups", String.join(",", step.groups()))
-                        .asked(apiCall.head()));
+    private static @Nullable String orNull(String text) {
+        return text.isEmpty() ? null : text;
+    }
+
+    private void note(ApiCall apiCall, Step step) {
+        if (step.changesUser())
+            note(apiCall, step, step.what() == What.NEW ? Audit.What.USER_ADDED : Audit.What.USER_CHANGED);
+        if (step.what() != What.NEW && invitee(step).isPresent()) note(apiCall, step, Audit.What.USER_INVITED);
+    }
+
+    private void note(ApiCall apiCall, Step step, Audit.What what) {
+        audit.note(Entry.of(what, apiCall.asker().user(), Entry.OK)
+                .with("user", step.user())
+                .with("groups", String.join(",", step.groups()))
+                .asked(apiCall.head()));
     }
 }

@@ -167,7 +167,6 @@ final class SharingResources {
 
     private static UserId user(ApiCall apiCall) {
         String name = apiCall.name("user");
-        if (!UserId.isWellFormed(name)) throw apiCall.refuse(404, "invalid user name");
-        return new UserId(name);
+        return UserId.ofTyped(name).orElseThrow(() -> apiCall.refuse(404, "invalid user name"));
     }
 }

@@ -101,7 +101,8 @@ final class TokenResources {
                         who.user().value(),
                         who.groups().stream().sorted().toList(),
                         who.isAdmin(),
-                        csrf.tokenFor(apiCall.request())));
+                        csrf.tokenFor(apiCall.request()),
+                        apiCall.users().realNameOf(who.user()).orElse(null)));
     }
 
     private Answer make(ApiCall apiCall) throws IOException {

@@ -29,6 +29,7 @@ import org.carrel.auth.register.UserDesk.Outcome;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.UserId;
+import org.carrel.domain.user.UserProfile;
 import org.carrel.http.Answer;
 import org.carrel.port.Audit;
 import org.carrel.port.Audit.Entry;
@@ -119,6 +120,15 @@ final class UserResources {
                         .fails(404, "the user does not exist, or can only be changed in a users file")
                         .fails(409, "the user signs in through an identity provider and has no password in Carrel")
                         .by(this::invite),
+                Route.post(
+                                ApiWords.INVITATION_LINKS,
+                                "inviteUsersAgain",
+                                "Create invitation links for all users who have no password yet, except administrators")
+                        .to(AccessRule.ADMIN_PASSWORD)
+                        .parameter(
+                                "group", Route.Parameter.Type.TEXT, "create links only for the members of this group")
+                        .answers(200, new Shape.ListOf(UserInvitation.class), "the new links; earlier links stay valid")
+                        .by(this::inviteAgain),
                 Route.delete(
                                 ONE,
                                 "removeUser",
@@ -168,10 +178,10 @@ final class UserResources {
     }
 
     private List<UserInfo> list() {
-        Stream<UserInfo> inFile = users.inFile().get().stream().map(UserResources::info);
+        Stream<UserInfo> inFile = users.inFile().get().stream().map(this::info);
         Stream<UserInfo> others = users.desk().list().stream()
                 .filter(it -> users.file().find(it.user()).isEmpty())
-                .map(UserResources::info);
+                .map(this::info);
         return Stream.concat(inFile, others)
                 .sorted(Comparator.comparing(UserInfo::user))
                 .toList();
@@ -249,6 +259,18 @@ final class UserResources {
         return ApiCall.json(200, invited(apiCall, user));
     }
 
+    private Answer inviteAgain(ApiCall apiCall) {
+        Set<String> groups = groups(apiCall, apiCall.parameter("group").stream().toList());
+        List<RegisteredUser> waiting = users.desk().list().stream()
+                .filter(user -> user.isInvited() && user.groups().containsAll(groups))
+                .filter(user -> !user.groups().contains(Account.ADMIN_GROUP))
+                .toList();
+        waiting.forEach(user -> note(apiCall, What.USER_INVITED, user.user(), user.groups()));
+        return ApiCall.json(
+                200,
+                new Items<>(waiting.stream().map(user -> invited(apiCall, user)).toList()));
+    }
+
     private Answer inviteMany(ApiCall apiCall) throws IOException {
         OpenInvitationRequest wanted = apiCall.body(OpenInvitationRequest.class);
         String group = groups(apiCall, List.of(wanted.group())).iterator().next();
@@ -307,10 +329,10 @@ final class UserResources {
     }
 
     static UserId user(ApiCall apiCall, String name) {
-        if (!UserId.isWellFormed(name))
-            throw apiCall.refuse(
-                    400, "user: must be 1 to 64 characters (a-z 0-9 _ . @ -) and start with a letter or `_`");
-        return new UserId(name);
+        return UserId.ofTyped(name)
+                .orElseThrow(() -> apiCall.refuse(
+                        400,
+                        "user: must be 1 to 64 characters (a-z 0-9 _ . @ -) and start with a letter, a digit or `_`"));
     }
 
     static Set<String> groups(ApiCall apiCall, List<String> names) {
@@ -330,24 +352,34 @@ final class UserResources {
         return PasswordHash.of(password);
     }
 
-    private static UserInfo info(Account account) {
+    private UserInfo info(Account account) {
         return new UserInfo(
-                account.user().value(), account.groups().stream().sorted().toList(), "file", "active", null, null);
+                account.user().value(),
+                account.groups().stream().sorted().toList(),
+                "file",
+                "active",
+                null,
+                null,
+                null,
+                null);
     }
 
     private static String stateOf(RegisteredUser user) {
         if (user.mustSignInAgain()) return "signed-out";
         if (!user.isActive()) return "disabled";
-        return user.subject().isEmpty() && user.administered().passwordHash().isEmpty() ? "invited" : "active";
+        return user.isInvited() ? "invited" : "active";
     }
 
-    static UserInfo info(RegisteredUser user) {
+    private UserInfo info(RegisteredUser user) {
+        UserProfile profile = users.desk().profiles().of(user.id());
         return new UserInfo(
                 user.user().value(),
                 user.groups().stream().sorted().toList(),
                 user.subject().map(it -> it.provider().value()).orElse("register"),
                 stateOf(user),
                 user.since().truncatedTo(ChronoUnit.MILLIS),
-                user.seen().equals(Instant.EPOCH) ? null : user.seen());
+                user.seen().equals(Instant.EPOCH) ? null : user.seen(),
+                profile.name().isEmpty() ? null : profile.name(),
+                profile.email().isEmpty() ? null : profile.email());
     }
 }

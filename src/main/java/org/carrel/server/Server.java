@@ -1,6 +1,7 @@
 package org.carrel.server;
 
 import java.io.IOException;
+import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -517,7 +518,7 @@ public final class Server implements AutoCloseable {
     }
 
     private Api api(List<Troubles.Trouble> ofPools, BackupDesk archives) {
-        Settings.Listen first = settings.listen().getFirst();
+        URI portal = settings.portal();
         NodeMapper nodes = new NodeMapper(new NodeMapper.Own(
                 () -> InCluster.words(cluster.roles()), settings.node().labels(), () -> InCluster.startable(offered)));
         UsageReports usage = ledger.reports(ledgers);
@@ -582,7 +583,7 @@ public final class Server implements AutoCloseable {
                         cluster::isGateway,
                         time),
                 publishing,
-                new PortalAddress(settingsMapping.scheme(), settingsMapping.portalHost() + ":" + first.port()),
+                new PortalAddress(portal.getScheme(), portal.getAuthority()),
                 ProgramVersion.current().number()));
     }
 
@@ -717,6 +718,11 @@ public final class Server implements AutoCloseable {
     /// the one it got, where the settings said any
     public int port() {
         return gateway.address().getPort();
+    }
+
+    /// Where users reach the portal, which may be at a proxy.
+    String publicAddress() {
+        return settings.portal(port()) + "/";
     }
 
     /// as a browser on this machine would write it

@@ -50,7 +50,7 @@ public final class ServerProcess {
     public static final Manner LEAVING_SESSIONS = new Manner() {
         @Override
         public void opened(Server server) {
-            System.out.println("Carrel is at " + server.portalAddress());
+            System.out.println("Carrel is at " + server.publicAddress());
         }
 
         @Override

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.auth.Authenticator;
 import org.carrel.auth.invitation.UserInvitations;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.Scope;
@@ -123,10 +124,26 @@ class UserCommandTest {
         assertThat(run("import", list.toString(), "--yes", "--csv", "--group", "stats"))
                 .as(err.toString())
                 .isZero();
-        assertThat(out.toString()).startsWith("user,name,link\nben,'=Müller,http");
+        assertThat(out.toString()).startsWith("user,name,link,email,expires\nben,'=Müller,http");
         assertThat(known("ben").orElseThrow().groups()).containsExactly("stats");
-        assertThat(run("import", list.toString(), "--yes")).isZero();
+        assertThat(run("import", list.toString())).isZero();
         assertThat(err.toString()).contains("There are no changes to import.");
+        assertThat(run("import", list.toString(), "--yes")).isZero();
+        assertThat(out.toString()).as("a repeated import prints the link again").startsWith("ben  http");
+    }
+
+    @Test
+    void a_student_number_is_a_user_name_and_no_part_of_a_name_is_a_formula() throws Exception {
+        Path list = Files.writeString(home.resolve("class.csv"), "Login,Name,Grade\n770001,Jo;=2*3; @x,A\n");
+        assertThat(run("import", list.toString(), "--yes", "--mail")).isZero();
+        assertThat(err.toString())
+                .contains(
+                        "\"Login\" as user name, \"Name\" as name. Ignored or empty: \"Grade\"",
+                        "could not be emailed: 1 (_770001)");
+        assertThat(run("groups", "770001", "--add", "lab")).as(err.toString()).isZero();
+        assertThat(run("links", "--group", "lab", "--csv")).as(err.toString()).isZero();
+        assertThat(out.toString()).contains("_770001,\"Jo;'=2*3; '@x\",http");
+        assertThat(new Authenticator.Credentials("770001", "").user()).contains(new UserId("_770001"));
     }
 
     @Test

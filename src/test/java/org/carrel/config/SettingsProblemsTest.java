@@ -702,4 +702,12 @@ class SettingsProblemsTest {
                 .asString()
                 .contains("must be an https:// URL");
     }
+
+    @Test
+    void the_public_url_must_be_one_that_carrel_answers() throws Exception {
+        assertThat(said("public-url: https://r.lab.example").toString()).contains("add its host name to `hosts`");
+        assertThat(said("hosts: [r.lab.example]\npublic-url: https://r.lab.example/r")
+                        .toString())
+                .contains("without a path");
+    }
 }

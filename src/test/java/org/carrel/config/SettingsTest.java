@@ -76,6 +76,7 @@ class SettingsTest {
                 .isEqualTo(new Settings(
                         List.of(new Listen("127.0.0.1", 8080)),
                         List.of(),
+                        Optional.empty(),
                         Optional.of("localhost"),
                         directory.resolve("users"),
                         List.of(),
@@ -177,6 +178,7 @@ class SettingsTest {
         Settings settings = written().file("""
                 listen: ["0.0.0.0:80", "[::1]:8081"]
                 hosts: [R.lab.example, r2]
+                public-url: https://r.lab.example:8443/
                 sessions: {domain: "*.r-content.test", logs: 30d, syslog: true, accounts: {ada: alovelace, "*": "*"}, pam-service: login}
                 sign-in:
                   file: people
@@ -292,6 +294,7 @@ class SettingsTest {
                 .isEqualTo(new Settings(
                         List.of(new Listen("0.0.0.0", 80), new Listen("::1", 8081)),
                         List.of("r.lab.example", "r2"),
+                        Optional.of(URI.create("https://r.lab.example:8443")),
                         Optional.of("r-content.test"),
                         directory.resolve("people"),
                         List.of(

@@ -138,7 +138,11 @@ class UserResourcesTest {
         JsonNode done = change(TestRequest.post(all + "&apply=true&mail=true").body("text/csv", list));
         assertThat(done.at("/items/0/groups")).hasToString("[\"lab\",\"stats\"]");
         String link = done.at("/items/0/link").asText();
-        assertThat(house.registered.letters).containsExactly("ben@uni.example ben " + link);
+        assertThat(house.registered.letters)
+                .as("ada has no password either")
+                .containsExactlyInAnyOrder(
+                        "ben@uni.example ben " + link,
+                        "ada@uni.example ada " + done.at("/items/1/link").asText());
         assertThat(done.at("/items/0/mailed").asBoolean()).isTrue();
         assertThat(change(TestRequest.post(all).body("text/csv", list)).findValuesAsText("what"))
                 .as("once more")
@@ -178,5 +182,22 @@ class UserResourcesTest {
         Answer.Whole token = house.askMeant(
                 TestRequest.post(ApiWords.TOKENS).as("ada").with(ApiWords.CONFIRMATION_HEADER, ApiHouse.CONFIRMED));
         assertThat(token.status()).isEqualTo(201);
+    }
+
+    @Test
+    void links_in_bulk_are_only_for_ordinary_users_without_a_password() throws Exception {
+        change(TestRequest.post(ApiWords.USERS).json("{\"user\":\"boss\",\"groups\":[\"admin\"]}"));
+        TestRequest list =
+                TestRequest.post(ApiWords.ROSTER + "?apply=true&groups=lab").body("text/csv", "boss\nben\ncem\ndan\n");
+        change(list);
+        change(TestRequest.post(ApiWords.USERS + "/ben/password").json(GOOD));
+        change(TestRequest.post(ApiWords.USERS + "/cem/disable"));
+        assertThat(change(list).findParents("link"))
+                .extracting(it -> it.path("user").asText())
+                .containsExactly("dan");
+        assertThat(change(TestRequest.post(ApiWords.INVITATION_LINKS + "?group=lab"))
+                        .findParents("link"))
+                .extracting(it -> it.at("/user/user").asText())
+                .containsExactly("dan");
     }
 }

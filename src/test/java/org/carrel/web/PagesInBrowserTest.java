@@ -698,8 +698,14 @@ class PagesInBrowserTest {
         assertThat(page.locator("dialog tbody tr")).hasCount(2);
         assertNoBarriers();
         assertThat(page.locator("dialog")).containsText("New: 1.");
+        assertThat(page.locator("dialog")).containsText("“Student” as name.Ignored or empty: Grade.");
         page.getByText("Import 1 user").click();
-        assertThat(page.locator("textarea")).hasValue("ben\t'=Ben\thttps://r.lab.example/invitation?code=1");
+        assertThat(page.locator("textarea"))
+                .hasValue("ben\t'=Ben\thttps://r.lab.example/invitation?code=1\tben@uni.example\t2030-01-01T00:00:00Z");
+        page.mouse().click(2, 2); // beside the dialog, which must stay open
+        assertThat(page.waitForDownload(() -> button("Download CSV").click()).path())
+                .content()
+                .contains("\"ben\",\"'=Ben\",\"https://r.lab.example/invitation?code=1\",\"ben@uni.example\"");
         assertThat(portal.unsafeCalls)
                 .containsExactly(
                         "POST /api/v1/confirmation sample-token",

@@ -46,7 +46,7 @@ final class Samples {
     volatile List<SessionInfo> more = List.of();
 
     Me me() {
-        return new Me(user, List.of("stats"), admin, "sample-token");
+        return new Me(user, List.of("stats"), admin, "sample-token", null);
     }
 
     List<AppInfo> apps() {
@@ -188,9 +188,17 @@ final class Samples {
 
     List<UserInfo> users() {
         return List.of(
-                new UserInfo("ada", List.of("admin"), "file", "active", null, null),
-                new UserInfo("ben", List.of("stats", "lab"), "register", "invited", now, null),
-                new UserInfo("joerg-mueller-luedenscheidt", List.of(), "uni", "disabled", now, now));
+                new UserInfo("ada", List.of("admin"), "file", "active", null, null, null, null),
+                new UserInfo(
+                        "ben",
+                        List.of("stats", "lab"),
+                        "register",
+                        "invited",
+                        now,
+                        null,
+                        "Ben Groß",
+                        "ben@uni.example"),
+                new UserInfo("joerg-mueller-luedenscheidt", List.of(), "uni", "disabled", now, now, null, null));
     }
 
     TokenInfo token() {
@@ -208,9 +216,18 @@ final class Samples {
                                 "new",
                                 null,
                                 "https://r.lab.example/invitation?code=1",
-                                false),
-                        new RosterLine(3, null, null, List.of(), "skipped", "nobody is named there", null, false)),
-                "Windows-1252");
+                                false,
+                                "ben@uni.example",
+                                "line 4 was read as the same person",
+                                Instant.parse("2030-01-01T00:00:00Z")),
+                        RosterLine.skipped(3, "the row has no name or email address")),
+                "Windows-1252",
+                1,
+                List.of(
+                        new RosterInfo.RosterColumnInfo("Student", List.of("name")),
+                        new RosterInfo.RosterColumnInfo("Grade", List.of())),
+                0,
+                0);
     }
 
     QuotaInfo quota() {

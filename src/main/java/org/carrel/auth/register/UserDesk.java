@@ -69,6 +69,10 @@ public final class UserDesk {
         return register.user(name).filter(it -> !it.isRemoved());
     }
 
+    public UserProfiles profiles() {
+        return register.profiles();
+    }
+
     /// as whom somebody comes in now; empty: nobody does
     public Optional<Account> account(UserId name) {
         return register.find(name);
@@ -175,6 +179,7 @@ public final class UserDesk {
         if (file.find(name).isEmpty() && register.historyOf(name).belongsToUsersFile())
             return removeFormerFileUser(name);
         Outcome outcome = change(name, Administered::remove);
+        if (outcome instanceof Outcome.Done(var removed)) profiles().erase(removed.id());
         // A user who is still in the users file is the same person, and keeps the files and apps.
         if (outcome instanceof Outcome.Done(var removed) && file.find(name).isPresent()) {
             register.noteUsersOutsideRegistry(List.of(name));

@@ -63,6 +63,7 @@ public final class UserRegister implements UserDirectory, Accounts, Troubles {
     private final ReplicatedMap<RegisteredUser> users;
     private final ReplicatedMap<Integer> fileUsers;
     private final ReplicatedMap<HandOver> handOvers;
+    private final UserProfiles profiles;
     private final Map<UserId, NameHistory> histories = new ConcurrentHashMap<>();
     private final Map<UserId, Entry> byName = new ConcurrentHashMap<>();
     private final Map<Subject, Set<AccountId>> bySubject = new ConcurrentHashMap<>();
@@ -85,6 +86,7 @@ public final class UserRegister implements UserDirectory, Accounts, Troubles {
         users = store.map(USERS);
         fileUsers = store.map(FILE_USERS);
         handOvers = store.map(HAND_OVERS);
+        profiles = new UserProfiles(store);
         users.subscribe((_, user) -> index(user));
         fileUsers.subscribe((name, generation) -> indexFileUser(new UserId(name), generation));
         handOvers.subscribe((_, _) -> changed());
@@ -137,6 +139,15 @@ public final class UserRegister implements UserDirectory, Accounts, Troubles {
 
     public NameHistory historyOf(UserId name) {
         return histories.getOrDefault(name, NameHistory.unused(name));
+    }
+
+    UserProfiles profiles() {
+        return profiles;
+    }
+
+    @Override
+    public Optional<String> realNameOf(AccountId account) {
+        return Optional.of(profiles.of(account).name()).filter(name -> !name.isEmpty());
     }
 
     /// The stored records, by account ID.

@@ -2,26 +2,27 @@ package org.carrel.auth.roster;
 
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.user.Transliteration;
 
 /// What a column of a class list holds, by the title it has in exports of learning platforms and registries.
-enum RosterColumn {
+public enum RosterColumn {
     USER(
             "user",
             "user name",
-            "user id",
             "login",
             "login name",
             "login id",
             "account",
             "net id",
-            "uid",
+            "sis login id",
+            "student username",
+            "student login",
             "benutzer",
             "benutzername",
             "benutzerkennung",
-            "benutzer-id",
             "kennung",
             "nutzername",
             "nutzerkennung",
@@ -34,11 +35,36 @@ enum RosterColumn {
             "usuario",
             "nombre de usuario",
             "nome utente"),
-    MAIL(
+    /// Read as `USER`, unless the list also has a login: the ID is then internal to the platform.
+    USER_ID("user id", "uid", "benutzer-id"),
+    NUMBER(
+            "student id",
+            "student number",
+            "student no",
+            "sis user id",
+            "sis id",
+            "id number",
+            "org defined id",
+            "matriculation number",
+            "matrikelnummer",
+            "matrikelnr",
+            "matrikel",
+            "id-nummer",
+            "numéro étudiant",
+            "numéro d'étudiant",
+            "numéro d'identification",
+            "número de id",
+            "matricule",
+            "matrícula",
+            "matricola"),
+    EMAIL(
             "mail",
             "e-mail",
             "e-mail address",
             "mail address",
+            "e-mails",
+            "student e-mail",
+            "student e-mail address",
             "e-mail-adresse",
             "mailadresse",
             "adresse e-mail",
@@ -98,8 +124,31 @@ enum RosterColumn {
             "apellidos y nombre",
             "apellidos, nombre",
             "alumno"),
-    GROUPS("group", "groups", "gruppe", "gruppen", "groupe", "groupes", "grupo", "grupos", "gruppo");
+    GROUPS(
+            "group",
+            "groups",
+            "gruppe",
+            "gruppen",
+            "groupe",
+            "groupes",
+            "grupo",
+            "grupos",
+            "gruppo",
+            "group name",
+            "group code",
+            "lab group",
+            "tutorial group",
+            "seminar group",
+            "study group",
+            "project group",
+            "gruppenname",
+            "übungsgruppe",
+            "seminargruppe",
+            "nom du groupe",
+            "groupe de td",
+            "groupe de tp");
 
+    private static final int MAX_TITLE_LENGTH = 100;
     private static final Map<String, RosterColumn> BY_TITLE = new HashMap<>();
 
     static {
@@ -113,7 +162,15 @@ enum RosterColumn {
     }
 
     static Optional<RosterColumn> titled(String title) {
+        if (title.length() > MAX_TITLE_LENGTH) return Optional.empty();
+        // Moodle's upload format numbers its group columns.
+        if (title.matches("group[0-9]+")) return Optional.of(GROUPS);
         return Optional.ofNullable(BY_TITLE.get(plain(title)));
+    }
+
+    /// The name in the REST API, such as `first-name`.
+    public String word() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /// `E-Mail Adresse:` and `e-mail-adresse` are the same title, `Gruppe(n)` and `gruppen` too.

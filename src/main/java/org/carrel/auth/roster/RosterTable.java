@@ -6,85 +6,66 @@ import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
 import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
+import org.carrel.domain.user.MailAddress;
 
-/// Rows below the row that names the columns. Above it there may be titles; which character separates the cells is
-/// found
-/// out by which makes the most known columns.
-/// @param columns where each one is; empty: no row names any
-record RosterTable(Map<RosterColumn, Integer> columns, List<Row> rows) {
+/// A class list that has a header row. The separator is the one that yields the most known column titles.
+/// @param above the rows before the header, such as the name of the course
+record RosterTable(List<Row> above, Row header, List<Row> body) {
     private static final List<Character> SEPARATORS = List.of(';', ',', '\t', '|');
-    /// how many rows of titles there may be
-    private static final int ABOVE_MOST = 50;
-    /// and quotes that stand alone
-    private static final Pattern BLANKS = Pattern.compile("[\\s\\u00A0\"\\p{Cc}]+");
+    private static final int MAX_ROWS_ABOVE = 50;
+    private static final int MAX_COLUMNS = 2_000;
 
-    /// @param line from 1, as an editor counts
-    record Row(int line, List<String> cells) {
-        /// @return empty also for a cell with nothing but blanks
-        Optional<String> cell(int column) {
-            return column < cells.size()
-                    ? Optional.of(BLANKS.matcher(cells.get(column))
-                                    .replaceAll(" ")
-                                    .strip())
-                            .filter(it -> !it.isEmpty())
-                    : Optional.empty();
+    /// A row that is not blank.
+    /// @param line        from 1, as an editor counts
+    /// @param mayHideRows whether a quoted cell has both line breaks and separators, as two stray quotes produce
+    record Row(int line, List<String> cells, boolean mayHideRows) {
+        String cell(int column) {
+            return column < cells.size() ? cells.get(column) : "";
         }
 
-        boolean isBlank() {
-            return cells.stream().allMatch(cell -> cell.replace('\u00A0', ' ').isBlank());
+        List<String> filled() {
+            return cells.stream().filter(cell -> !cell.isEmpty()).toList();
+        }
+
+        boolean hasAddress() {
+            return cells.stream().anyMatch(MailAddress::isWellFormed);
+        }
+
+        String text() {
+            return String.join(", ", filled());
         }
     }
 
-    static RosterTable of(String text) {
-        RosterTable best = new RosterTable(Map.of(), List.of());
+    /// @return empty if no row is a header
+    static Optional<RosterTable> of(String text) {
+        Optional<RosterTable> best = Optional.empty();
+        int bestScore = 0;
         for (char separator : SEPARATORS) {
-            RosterTable one = below(rows(text, separator));
-            if (one.columns.size() > best.columns.size()) best = one;
+            List<Row> rows = rows(text, separator);
+            for (int i = 0; i < Math.min(MAX_ROWS_ABOVE, rows.size()); i++) {
+                int score = rows.get(i).cells().size() > MAX_COLUMNS ? 0 : RosterHeader.score(rows.get(i));
+                if (score <= bestScore) continue;
+                bestScore = score;
+                best = Optional.of(new RosterTable(rows.subList(0, i), rows.get(i), rows.subList(i + 1, rows.size())));
+            }
         }
         return best;
     }
 
-    private static RosterTable below(List<Row> rows) {
-        Map<RosterColumn, Integer> found = Map.of();
-        int header = 0;
-        for (int i = 0; i < Math.min(ABOVE_MOST, rows.size()); i++) {
-            Map<RosterColumn, Integer> columns = columns(rows.get(i));
-            if (columns.size() <= found.size()) continue;
-            found = columns;
-            header = i;
-        }
-        return new RosterTable(found, found.isEmpty() ? List.of() : rows.subList(header + 1, rows.size()));
-    }
-
-    /// @return empty when nobody could be named by them
-    private static Map<RosterColumn, Integer> columns(Row row) {
-        Map<RosterColumn, Integer> columns = new EnumMap<>(RosterColumn.class);
-        for (int i = 0; i < row.cells().size(); i++) {
-            int at = i;
-            row.cell(i).flatMap(RosterColumn::titled).ifPresent(column -> columns.putIfAbsent(column, at));
-        }
-        boolean first = columns.containsKey(RosterColumn.FIRST_NAME);
-        boolean last = columns.containsKey(RosterColumn.LAST_NAME);
-        Integer name = columns.get(RosterColumn.NAME);
-        if (name != null && first != last) {
-            columns.remove(RosterColumn.NAME);
-            columns.put(first ? RosterColumn.LAST_NAME : RosterColumn.FIRST_NAME, name);
-        }
-        boolean namesSomebody = columns.keySet().stream().anyMatch(it -> it != RosterColumn.GROUPS);
-        return namesSomebody ? columns : Map.of();
-    }
-
-    /// A quote that is never closed, or within a cell, would take what follows for one cell: then none counts.
+    /// A quote that is never closed would swallow the rest of the file, so quotes then count as ordinary characters.
     private static List<Row> rows(String text, char separator) {
+        return parse(text, separator, '"')
+                .or(() -> parse(text, separator, '\0'))
+                .orElse(List.of());
+    }
+
+    private static Optional<List<Row>> parse(String text, char separator, char quote) {
         try {
-            return rows(text, separator, '"');
-        } catch (CsvParseException unclosed) {
-            return rows(text, separator, '\0');
+            return Optional.of(rows(text, separator, quote));
+        } catch (CsvParseException _) {
+            return Optional.empty();
         }
     }
 
@@ -99,7 +80,13 @@ record RosterTable(Map<RosterColumn, Integer> columns, List<Row> rows) {
                 .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
                 .trimWhitespacesAroundQuotes(true)
                 .allowUnclosedQuote(false)
-                .ofCsvRecord(text)) rows.add(new Row((int) each.getStartingLineNumber(), each.getFields()));
+                .ofCsvRecord(text)) {
+            Row row = new Row(
+                    (int) each.getStartingLineNumber(),
+                    each.getFields().stream().map(RosterText::cleaned).toList(),
+                    each.getFields().stream().anyMatch(cell -> cell.contains("\n") && cell.indexOf(separator) >= 0));
+            if (!row.filled().isEmpty()) rows.add(row);
+        }
         return rows;
     }
 }

@@ -63,7 +63,7 @@ public sealed interface Owner extends Comparable<Owner> permits UserId, Visitor,
     }
 
     static Owner parse(String name) {
-        return withoutAccount(name).orElseGet(() -> new UserId(name));
+        return withoutAccount(name).or(() -> UserId.ofTyped(name)).orElseGet(() -> new UserId(name));
     }
 
     /// @return empty for the name of a person

@@ -220,6 +220,11 @@ public record RegisteredUser(
                         .isPresent();
     }
 
+    /// Whether the user must still choose a password before signing in.
+    public boolean isInvited() {
+        return isActive() && subject.isEmpty() && administered.passwordHash().isEmpty();
+    }
+
     /// At most `GROUPS_MOST` groups: first those given in Carrel, then those of the provider.
     public Set<String> groups() {
         return Stream.concat(new TreeSet<>(administered.groups()).stream(), new TreeSet<>(provided.groups()).stream())

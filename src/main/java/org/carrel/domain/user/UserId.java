@@ -30,6 +30,11 @@ public record UserId(String value) implements Owner {
         return isTaken || !isWellFormed(own) ? Optional.empty() : Optional.of(new UserId(own));
     }
 
+    /// The user whom a person means by this name. A student number is accepted with or without its underscore.
+    public static Optional<UserId> ofTyped(String name) {
+        return isWellFormed(name) ? Optional.of(new UserId(name)) : ofClient(name);
+    }
+
     /// the name that `ofClient` was given
     public String forClients() {
         return value.length() > 1 && value.charAt(0) == '_' && isDigit(value.charAt(1)) ? value.substring(1) : value;

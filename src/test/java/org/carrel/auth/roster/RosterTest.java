@@ -12,7 +12,9 @@ import org.carrel.auth.roster.Roster.Skipped;
 import org.carrel.auth.roster.Roster.UnreadableException;
 import org.carrel.domain.user.UserId;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RosterTest {
@@ -29,9 +31,9 @@ class RosterTest {
 
     private static void hasBoth(Roster roster) {
         assertThat(roster.people()).extracting(Person::user).containsExactly(new UserId("ada.m"), new UserId("ben"));
-        assertThat(roster.people().getFirst().name()).isEqualTo("Ada Müller");
+        assertThat(roster.people().getFirst().profile().name()).isEqualTo("Ada Müller");
         assertThat(roster.people().getFirst().groups()).containsExactly("uebung-3");
-        assertThat(roster.people().getLast().name()).isEqualTo("Ben Groß");
+        assertThat(roster.people().getLast().profile().name()).isEqualTo("Ben Groß");
         assertThat(roster.people().getLast().groups()).isEmpty();
         assertThat(roster.skipped()).isEmpty();
     }
@@ -77,7 +79,7 @@ class RosterTest {
                 ;;stats
                 Root;root@uni.example;
                 Cem;cem(at)uni.example;
-                李明;;
+                李明;+@uni.example;
                 Eve;eve@uni.example;admin
                 """);
         assertThat(roster.people()).extracting(it -> it.user().value()).containsExactly("ada");
@@ -93,7 +95,7 @@ class RosterTest {
                         new Skipped(7, "\"cem(at)uni.example\" is not a valid email address"),
                         new Skipped(
                                 8,
-                                "\"李明\" cannot be used as a user name; add a \"user\" column to choose a different name"),
+                                "\"+\" cannot be used as a user name; add a \"user\" column to choose a different name"),
                         new Skipped(
                                 9,
                                 "a class list cannot create administrators; add eve to the admin group after the import"));
@@ -147,6 +149,7 @@ class RosterTest {
         assertThat(read("name;mail\n\"Ada\u001b[1m\nMüller\";a@uni.example\n")
                         .people()
                         .getFirst()
+                        .profile()
                         .name())
                 .isEqualTo("Ada [1m Müller");
     }
@@ -156,5 +159,65 @@ class RosterTest {
         assertThat(read("name;group\n\"Ada;a\nBen;b\n").people())
                 .extracting(it -> it.user().value())
                 .containsExactly("ada", "ben");
+    }
+
+    private static List<String> users(Roster roster) {
+        return roster.people().stream().map(it -> it.user().forClients()).toList();
+    }
+
+    /// A slash stands for a line break.
+    @ParameterizedTest
+    @CsvSource(delimiter = '→', textBlock = """
+            Student,ID,SIS Login ID/Points Possible,,/"Ito, Jo",7,jito1/"Ito, Jo",8,jito2 → jito1 jito2 → [2]
+            Student,SIS Login ID/"Student, Test",aaaabbbbccccdddd0000/"Ito, Jo",jito → jito → [2]
+            name,user_id,login_id/Jo Ito,U77,jito → jito → []
+            name,user_id,login_id/Jo Ito,77, → 77 → []
+            Name,Student ID/Jo Ito,77/Jo Ito,78/李明,79 → jo-ito 79 → [3]
+            Name,Seat/Jo Ito,1/Jo Ito,2/李明,3 → jo-ito → [3, 4]
+            Matrikelnummer/770001/7.70002E+11 → 770001 → [3]
+            770001/770002 → 770001 770002 → []
+            Surname,Forename,Email/Due,,/Ito,Jo,jo@x.example → jo → [2]
+            Name;Vorname/Ito;Jo/Kurs 2/Name;Vorname/Sum;Li/Summe;2 → jo-ito li-sum → [3, 4, 6]
+            user,points/jo,3/Total,3 → jo → [3]
+            Name,Parent contact,Contact/Jo Ito,mum@x.example,jo@x.example → jo → []
+            Name,Email/Jo Ito,Jo Ito <jo@x.example> → jo → []
+            Li Wu,li@x.example/Name,Email/Jo Ito,jo@x.example → jo → [1]
+            Ito, Jo <jo@x.example>; Al Roy; Wu, Li <li@x.example> → jo li → [1]
+            addresses/jo@x.example, li@x.example al@x.example,bo@@x.example → jo li al → [1, 2]
+            user,group/jo,Admin/li,a → li → [2]
+            """)
+    void every_row_becomes_a_user_or_is_skipped_with_its_line(String list, String users, String skipped)
+            throws Exception {
+        Roster roster = read(list.replace('/', '\n'));
+        assertThat(users(roster)).containsExactly(users.split(" "));
+        assertThat(roster.skipped().stream().map(Skipped::line).toList()).hasToString(skipped);
+    }
+
+    @Test
+    void merged_rows_and_ignored_cells_are_noted() throws Exception {
+        assertThat(read("user,group\njo,a,b\njo,组\n").people().getFirst().notes())
+                .containsExactly(
+                        "\"b\" is ignored because its column has no header",
+                        "line 3 was read as the same person",
+                        "\"组\" cannot be used as a group name and is ignored");
+    }
+
+    @Test
+    void a_comma_within_brackets_does_not_separate_groups() throws Exception {
+        assertThat(read("user;Lab Group;group2\njo;Lab 1 (Tue, 9h), b;No groups\n")
+                        .people()
+                        .getFirst()
+                        .groups())
+                .containsExactly("lab-1-tue-9h", "b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"x", "-", ",", "(", "a@", "\u0301\u0316"})
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void a_very_long_line_takes_linear_time(String piece) throws Exception {
+        String line = "x" + piece.repeat(240_000) + "x";
+        assertThatThrownBy(() -> read(line)).isInstanceOf(UnreadableException.class);
+        assertThat(users(read("user;group\n" + line + ";a\njo;a\n"))).containsExactly("jo");
+        assertThat(users(read("user;group\njo;" + line))).containsExactly("jo");
     }
 }

@@ -1,0 +1,52 @@
+package org.carrel.domain.user;
+
+import static org.carrel.domain.Require.require;
+
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// What a class list says about a person. A value that is not known is `""`. The component names are a storage format.
+/// @param name   the real name, first name first
+/// @param number the student number
+public record UserProfile(String name, String email, String number) {
+    public static final int MAX_LENGTH = 254;
+    public static final UserProfile NONE = new UserProfile("", "", "");
+
+    public UserProfile {
+        require(fits(name) && fits(email) && fits(number), "a value in a user's profile is too long");
+    }
+
+    public static boolean fits(String value) {
+        return value.length() <= MAX_LENGTH;
+    }
+
+    /// This profile, with its gaps filled from the other one.
+    public UserProfile or(UserProfile other) {
+        return new UserProfile(
+                name.isEmpty() ? other.name : name,
+                email.isEmpty() ? other.email : email,
+                number.isEmpty() ? other.number : number);
+    }
+
+    /// Whether both profiles have this value, and it is the same.
+    public boolean agreesOn(Function<UserProfile, String> value, UserProfile other) {
+        return !value.apply(this).isEmpty() && value.apply(this).equalsIgnoreCase(value.apply(other));
+    }
+
+    /// Whether both profiles have this value, and it is not the same.
+    public boolean differsIn(Function<UserProfile, String> value, UserProfile other) {
+        return !value.apply(this).isEmpty() && !value.apply(other).isEmpty() && !agreesOn(value, other);
+    }
+
+    public boolean contradicts(UserProfile other) {
+        return differsIn(UserProfile::name, other)
+                || differsIn(UserProfile::email, other)
+                || differsIn(UserProfile::number, other);
+    }
+
+    /// For messages: `Ada Müller, ada@uni.example`.
+    public String describe() {
+        return Stream.of(name, email, number).filter(it -> !it.isEmpty()).collect(Collectors.joining(", "));
+    }
+}
