@@ -4,9 +4,9 @@ import { fill, h } from "./dom.js";
 import { connection, frame, nameTab, showLog, stop, toast } from "./frame.js";
 import { machinesHint, machinesTable, showMachines } from "./machines.js";
 import { isSilentMachine, silenceOf } from "./node.js";
-import { chip, isLive, isPersons, isWarm, titleOf, willStop } from "./session.js";
+import { isLive, isPersons, isSilent, isWarm, titleOf, willStop } from "./session.js";
 import { follow } from "./stream.js";
-import { ownersWords, whose } from "./whose.js";
+import { ownersWords, stateChip, whose } from "./whose.js";
 import { ago, at, bytes, n, percent, t } from "./words.js";
 
 const me = facts().me ?? (await askMe());
@@ -64,6 +64,7 @@ function sessionTable(heading, body) {
 
 let apps = new Map();
 let troubles = [];
+let checked = false;
 let sessions = new Map();
 let nodes = new Map();
 
@@ -119,7 +120,9 @@ async function loadRest() {
 
 /** What lasts stays shown: bad settings, lines of the users file that don't count, workloads nobody owns. */
 async function loadTroubles() {
-  troubles = await list("/troubles").catch(() => troubles);
+  const found = await list("/troubles").catch(() => undefined);
+  checked = !!found;
+  troubles = found ?? troubles;
   showTroubles();
 }
 
@@ -129,7 +132,7 @@ function showTroubles() {
   const count = silent.length + troubles.length;
   const people = new Set(live.filter(isPersons).map(({ owner }) => owner));
   const values = { machines: n("admin.machines", nodes.size), people: n("admin.people", people.size), sessions: n("admin.count", live.filter(isPersons).length) };
-  summary.textContent = count ? n("admin.wrong", count, values) : t("admin.well", values);
+  summary.textContent = count ? n("admin.wrong", count, values) : t(checked ? "admin.well" : "admin.checking", values);
   troubleBox.hidden = count === 0;
   fill(
     troubleRows,
@@ -138,7 +141,7 @@ function showTroubles() {
       return h("li", { key: `silent ${machine.name}` }, h("strong", {}, silenceOf(machine)), ` ${n("admin.affected", affected)}`, h("p.hint", {}, t("admin.silent-next")));
     }),
     ...troubles.map(({ node, about, what, next }) =>
-      h("li", { key: `${about} ${what}` }, h("strong", {}, t(`admin.trouble.${about}`)), h("span.soft", {}, ` ${node} `), h("span", { lang: "en" }, what), h("p.hint", { lang: "en" }, next)),
+      h("li", { key: `${about} ${what}` }, h("strong", {}, t(`admin.trouble.${about}`)), h("span.soft", {}, ["starts", "overload"].includes(about) ? " " : ` ${node} `), h("span", { lang: "en" }, what), h("p.hint", { lang: "en" }, next)),
     ),
   );
 }
@@ -158,7 +161,7 @@ function showSessions() {
   const found = [...sessions.values()]
     .filter(isLive)
     .filter((session) => {
-      const words = `${session.owner} ${ownersWords(session)} ${titleOf(session, apps)} ${session.app} ${session.node} ${session.state} ${session.id}`;
+      const words = `${session.owner} ${ownersWords(session)} ${session.ownerName ?? ""} ${titleOf(session, apps)} ${session.app} ${session.node} ${session.state} ${session.id}`;
       return wanted.every((word) => words.toLocaleLowerCase().includes(word));
     })
     .sort((a, b) => a.owner.localeCompare(b.owner) || a.since.localeCompare(b.since));
@@ -185,16 +188,16 @@ function row(session) {
     h("th", { scope: "row", class: "c-owner" }, who),
     cell("app", h("span", { title: session.pid == null ? session.id : `${session.id}, pid ${session.pid}` }, title), session.project && h("span.soft", {}, ` ${session.project}`)),
     cell("node", session.node),
-    cell("state", chip(session)),
+    cell("state", stateChip(session)),
     cell("since", h("time", { datetime: session.since, title: at(session.since) }, ago(session.since))),
     cell("cpu", session.cpuPercent == null ? "–" : percent(session.cpuPercent)),
     cell("memory", session.memoryBytes == null ? "–" : bytes(session.memoryBytes)),
     cell("used", session.lastInput ? ago(session.lastInput) : "–"),
     cell("stops", willStop(session) ? at(session.stopsAt) : "–"),
-    cell(
+    isSilent(session) ? cell("acts") : cell(
       "acts",
       h("button.quiet", { type: "button", onclick: () => showLog(session.id, title), "aria-label": named("session.log") }, t("session.log")),
-      session.state === "ready" && who === session.owner && h("a.button.quiet", { href: `/join?session=${session.id}`, "aria-label": named("admin.join") }, t("admin.join")),
+      session.state === "ready" && !ownersWords(session) && h("a.button.quiet", { href: `/join?session=${session.id}`, "aria-label": named("admin.join") }, t("admin.join")),
       session.state !== "draining" &&
         h("button.quiet.bad", { type: "button", onclick: () => stop(session, `${title} (${session.owner})`), "aria-label": named("session.stop") }, t("session.stop")),
     ),

@@ -2,10 +2,10 @@
 import { get } from "./api.js";
 import { dialog } from "./dialogs.js";
 import { fill, h } from "./dom.js";
-import { said } from "./said.js";
-import { chip, isLive } from "./session.js";
+import { failureOf } from "./failures.js";
+import { isLive } from "./session.js";
 import { timeSpan } from "./timespan.js";
-import { whose } from "./whose.js";
+import { personName, stateChip, whose } from "./whose.js";
 import { at, now, t } from "./words.js";
 
 /** @typedef {Record<string, any>} Info as the API shows it */
@@ -36,31 +36,33 @@ export function attendance({ id, plan, begun }, titleOf) {
     if (chosen === week.selectedIndex) fill(shown, matter);
   }
 
-  /** @param {{ sessions: Info[], broken: string[], waiting: string[], absent: string[], silent: string[] }} told */
-  function report({ sessions, broken, waiting, absent, silent }) {
+  /** @param {{ sessions: Info[], broken: string[], waiting: string[], absent: string[], silent: string[], names?: Record<string, string> }} told */
+  function report({ sessions, broken, waiting, absent, silent, names: realNames = {} }) {
+    const people = (/** @type {string[]} */ users) => users.map((user) => personName(user, realNames[user])).sort((a, b) => a.localeCompare(b));
     const heads = (/** @type {Info[]} */ some) => new Set(some.map(({ owner }) => owner)).size;
     const names = (/** @type {string} */ key, /** @type {string[]} */ all) => all.length > 0 && h("p", {}, t(key, { count: all.length, names: all.join(", ") }));
     const failed = sessions.filter((session) => broken.includes(session.id));
     const head = h("thead", {}, h("tr", {}, COLUMNS.map((column) => h("th", { scope: "col" }, t(`admin.column.${column}`)))));
     return [
       h("p", { role: "status" }, h("strong", {}, t("course.count", { came: heads(sessions), people: plan.people, open: heads(sessions.filter((it) => isLive(it) && !it.silentSince)), failed: heads(failed) }))),
-      names("course.waiting", waiting),
+      names("course.waiting", people(waiting)),
       names("course.untold", silent),
       failed.map(failure),
       sessions.length > 0 && h("div.table-box", { key: "all", tabindex: "0" }, h("table", {}, head, h("tbody", {}, sessions.map(row)))),
-      names("course.absent", absent),
+      absent.length > 0 && h("div", { key: "absent" }, h("strong", {}, t("course.absent", { count: absent.length })), h("ul.absent", {}, people(absent).map((name) => h("li", {}, name)))),
     ];
   }
 
   /** @param {Info} session */
   function failure(session) {
-    const line = h("summary", {}, h("strong", {}, whose(session), `, ${titleOf(session.app)}, ${at(session.endedAt)}`), " ", said(session.reason));
-    return h("details", { key: session.id }, line, h("pre.log", { tabindex: "0" }, session.log?.join("\n") || t("log.empty")));
+    const { time, what, log } = failureOf(session);
+    const line = h("summary", {}, h("strong", {}, whose(session), `, ${titleOf(session.app)}, ${at(time)}`), " ", what);
+    return h("details", { key: session.id }, line, h("pre.log", { tabindex: "0" }, log || t("log.empty")));
   }
 
   /** @param {Info} session */
   function row(session) {
     const cell = (/** @type {string} */ name, /** @type {any} */ matter) => h("td", { "data-label": t(`admin.column.${name}`) }, matter);
-    return h("tr", { key: session.id }, h("th.c-owner", { scope: "row" }, whose(session)), cell("app", titleOf(session.app)), cell("since", at(session.since)), cell("state", chip(session)));
+    return h("tr", { key: session.id }, h("th.c-owner", { scope: "row" }, whose(session)), cell("app", titleOf(session.app)), cell("since", at(session.since)), cell("state", stateChip(session)));
   }
 }

@@ -28,6 +28,7 @@
   let looking = false; // at the page behind the card
   let said = "";
   let keptFrom = ""; // the end that was put off, until its machine tells the new one
+  let labConfig = ""; // of JupyterLab and Notebook 7; it lists their extensions
   let dialog; // about who else may come in: share.js
 
   const host = document.createElement("carrel-bar");
@@ -47,6 +48,8 @@
     const [{ translate }, sentences] = await Promise.all([import(new URL("web/sentences.js", base)), read(`web/messages/${host.lang}.said.json`).catch(() => ({}))]);
     inWords = (sentence) => translate(sentences, sentence, state.appTitle, state.user);
     await styles();
+    labConfig = document.getElementById("jupyter-config-data")?.textContent ?? "";
+    host.toggleAttribute("data-raised", !!labConfig);
     render();
     document.addEventListener("carrel:link", linkChanged);
     document.addEventListener("carrel:only-looks", () => tell(t("only-looks")));
@@ -168,6 +171,7 @@
   function found(news) {
     if (isOver() && news.state !== "ended" && news.state !== "left") return;
     if (!lost && JSON.stringify(news) === JSON.stringify(state)) return;
+    if (news.silentSince && !state.silentSince) looking = false;
     lost = "";
     state = news;
     dialog?.update(state);
@@ -225,6 +229,16 @@
     return !!state.silentSince && state.state !== "ended";
   }
 
+  /** Without jupyter-collaboration, each browser has its own copy of a file, and saving it overwrites the others' changes. */
+  function editsApart() {
+    return state.kind === "jupyter" && !/@jupyter\/(collaboration|docprovider)-extension/.test(labConfig);
+  }
+
+  /** `withdrawn` or `superseded` if the session does not run the live version of a published app. */
+  function outdated() {
+    return state.state === "ready" && !state.owner && state.version !== "current" && state.version;
+  }
+
   /** Who has no account is told only what matters to them: nothing here leads anywhere else. */
   function quiet() {
     return state.visitor && !near() && !lost && !said && !keptFrom && !silent() && !root.querySelector(".told");
@@ -253,10 +267,10 @@
   }
 
   function pill() {
-    const folded = remembered("carrel.bar.folded") && !near() && !asking && !lost && !silent() && !asker();
+    const folded = remembered("carrel.bar.folded") && !near() && !asking && !lost && !silent() && !asker() && outdated() !== "withdrawn";
     const side = remembered("carrel.bar.side") === "left" ? "left" : "right";
     const title = state.name === "default" ? state.appTitle : `${state.appTitle} · ${state.name}`;
-    const name = state.owner ? `${state.owner}: ${title}` : title;
+    const name = state.owner ? `${state.names?.[state.owner] ?? state.owner}: ${title}` : title;
     const bar = element("div", {
       class: `bar ${side}${folded ? " folded" : ""}${near() ? " near" : ""}`,
       role: "region",
@@ -306,7 +320,7 @@
     try {
       const [{ sharingDialog }] = await Promise.all([import(new URL("web/share.js", base)), styled("share.css")]);
       const say = (key, values = {}) => (words[key] ?? key).replace(/\{(\w+)\}/g, (whole, name) => values[name] ?? whole);
-      dialog ??= sharingDialog({ say, post, element, timeOfDay });
+      dialog ??= sharingDialog({ say, post, element, timeOfDay, editsApart: editsApart() });
       root.append(dialog.node);
       dialog.open(state);
     } catch {
@@ -320,8 +334,11 @@
     if (said) return said;
     if (state.state === "draining") return t("stopping");
     if (keptFrom) return t("kept");
+    if (near()) return t(state.stopsAnyway ? "last" : "soon", { left: clock(left()) });
+    if (editsApart() && (state.role || state.sharing?.participants.some((each) => each.here))) return t("apart");
     if (state.role) return state.role === "view" ? t("looks") : t("works");
-    return near() ? t(state.stopsAnyway ? "last" : "soon", { left: clock(left()) }) : "";
+    if (outdated()) return outdated() === "withdrawn" ? t("withdrawn") : t("superseded");
+    return "";
   }
 
   /** With its day when that isn't today. */
@@ -363,6 +380,8 @@
       if (state.state === "left") return { title: "left", why: t("left-why", state), lang: host.lang };
       return state.owner ? { ...ended(), act: "" } : ended(); // only its owner can start it again
     }
+    if (silent() && !looking)
+      return { title: "silent", values: { time: timeOfDay(state.silentSince) }, why: t("silent-why"), lang: host.lang, act: state.owner ? "" : "anew" };
     if (isOver() && error && !looking)
       return { title: "error", why: error, lang: "", ways: [button("reload", "keep", () => location.reload()), button("copy", "", copyError)] };
     if (lost !== "signed-out" || looking) return null;
@@ -380,11 +399,11 @@
     return { title: "ended", why: why ?? reason, lang: why ? host.lang : "en", act: "again", to: {} };
   }
 
-  function veil({ title, why, lang, act, to = {}, ways = [] }) {
+  function veil({ title, values, why, lang, act, to = {}, ways = [] }) {
     const card = element(
       "div",
       { class: "card", role: "alertdialog", "aria-modal": "true", tabindex: "-1", "aria-labelledby": "title", "aria-describedby": "why" },
-      element("h2", { id: "title" }, t(title)),
+      element("h2", { id: "title" }, t(title, values)),
       element("p", { id: "why", lang }, why),
       element(
         "p",

@@ -1,7 +1,8 @@
 // What an app lets its users choose when a session begins: its size, a version of R, a data set.
 import { list } from "./api.js";
 import { fill, h } from "./dom.js";
-import { bytes, decimal, duration, money, n, t } from "./words.js";
+import { money } from "./numbers.js";
+import { bytes, decimal, duration, n, t } from "./words.js";
 
 /**
  * What the API tells of them (`/api/v1/openapi.json`).

@@ -27,13 +27,14 @@ const app = h(
   h("option", { value: "" }, t("history.every-app")),
   ...[...apps.values()].map(({ id, title }) => h("option", { value: id, selected: id === named }, title)),
 );
+const failed = h("select", { name: "failed", "aria-label": t("history.outcome") }, h("option", { value: "" }, t("history.any-outcome")), h("option", { value: "true", selected: asked.get("failed") === "true" }, t("history.only-errors")));
 const COLUMNS = ["app", "from", "until", "why", "log"];
 /** whether others' are shown, too */
 let isOthers = me.admin;
 const more = h("p.soft", { hidden: true }, t("history.more", { count: MOST }));
 pastTable(main, "/history", {
   word,
-  fields: [...(me.admin ? [userField()] : []), app, dayField()],
+  fields: [...(me.admin ? [userField()] : []), app, failed, dayField()],
   always: { all: "true", most: String(MOST) }, // as far as it is this reader's to see
   show({ items }) {
     isOthers = me.admin || items.some(({ owner }) => owner !== me.user);
@@ -55,7 +56,7 @@ function row(session) {
     cell("app", title),
     cell("from", at(session.since)),
     cell("until", at(session.endedAt), h("span.soft", {}, ` (${duration(took)})`)),
-    cell("why", said(session.reason), session.log && h("details", {}, h("summary", {}, t("log.last")), h("pre.log", { tabindex: "0" }, session.log.join("\n")))),
+    cell("why", said(session.reason), session.pageError && h("p", {}, h("strong", {}, t("app.page-error")), " ", session.pageError.message), session.log && h("details", {}, h("summary", {}, t("log.last")), h("pre.log", { tabindex: "0" }, session.log.join("\n")))),
     cell("log", (me.admin || (session.appOwners ?? [session.owner]).includes(me.user)) && h("button.quiet", { type: "button", onclick: () => showLog(session.id, title), "aria-label": `${t("session.log")}: ${title}, ${at(session.endedAt)}` }, t("session.log"))),
   );
 }

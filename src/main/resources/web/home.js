@@ -204,13 +204,14 @@ function announce(before, session) {
 /** Whose title has the words comes before whose description has them. */
 function matching() {
   const wanted = search.value.trim().toLocaleLowerCase().split(/\s+/);
+  const order = [...apps.values()].map((app) => app.category);
   const inTitle = (app) => wanted.every((word) => app.title.toLocaleLowerCase().includes(word));
   return [...apps.values()]
     .filter((app) => {
       const words = `${app.title} ${app.description} ${app.category ?? ""} ${app.kind} ${app.id}`.toLocaleLowerCase();
       return wanted.every((word) => words.includes(word));
     })
-    .sort((a, b) => inTitle(b) - inTitle(a));
+    .sort((a, b) => inTitle(b) - inTitle(a) || order.indexOf(a.category) - order.indexOf(b.category) || a.title.localeCompare(b.title, undefined, { numeric: true }));
 }
 
 function showApps() {
@@ -244,7 +245,7 @@ function appCard(app, title) {
     app.available ? "li.sheet.app" : "li.sheet.app.shut",
     { key: app.id, "aria-labelledby": heading },
     h("div.app-top", {}, tile(app.title, app.logoUrl), h("div", {}, h(title, { id: heading }, app.title), usual(app))),
-    h("p.app-text", {}, app.description || t("home.no-description"), app.adminsEnter && ` ${t("home.admins")}`),
+    h("p.app-text", {}, app.description, app.adminsEnter && ` ${t("home.admins")}`),
     !app.available && h("p.obstacle", {}, h("strong", {}, t("home.obstacle")), " ", ...(sentences()?.obstacle(app.obstacle ?? "", app.title) ?? [])),
     app.available &&
       h(

@@ -6,7 +6,8 @@ import { confirm, frame, toast } from "./frame.js";
 import { obstacle, said, translated } from "./said.js";
 import { isAtApp, starter } from "./starter.js";
 import { follow } from "./stream.js";
-import { about, ago, duration, has, t } from "./words.js";
+import { about } from "./numbers.js";
+import { ago, duration, has, t } from "./words.js";
 
 const { status, kind, heading, text, nextUrl, nextText, retryAfterSeconds, waits, instead } = facts();
 const [me, appTitle] = await Promise.all([facts().me ?? starter(), nameApp()]);
@@ -46,7 +47,8 @@ else if (retryAfterSeconds && again) countDown(Date.now() + retryAfterSeconds * 
 function show(word, what) {
   title.textContent = titleOf(word);
   document.title = titleOf(word);
-  sentence.replaceChildren(...(word === "impossible" ? obstacle(what, appTitle) : [said(what, appTitle)]));
+  if (has(`notice.${word}.text`)) sentence.textContent = t(`notice.${word}.text`);
+  else sentence.replaceChildren(...(word === "impossible" ? obstacle(what, appTitle) : [said(what, appTitle)]));
   if (waits && word === "home-away") offerCopy(copy, waits.user, elsewhere());
   place.textContent = appTitle ? "" : String(status ?? "");
 }

@@ -69,7 +69,7 @@ function row(one) {
     cell("state", h("span.chip", { class: `chip ${CHIPS[/** @type {keyof typeof CHIPS} */ (one.state)] ?? ""}` }, t(`people.state.${one.state}`))),
     cell("from", has(`people.from.${one.from}`) ? t(`people.from.${one.from}`) : one.from),
     cell("groups", one.groups.join(", ") || "–"),
-    cell("seen", one.seen ? h("time", { datetime: one.seen, title: at(one.seen) }, ago(one.seen)) : one.from === "file" ? h("span.soft", {}, t("people.not-recorded")) : "–"),
+    cell("seen", one.seen ? h("time", { datetime: one.seen, title: at(one.seen) }, ago(one.seen)) : ["file", "register"].includes(one.from) && one.state !== "invited" ? h("span.soft", {}, t("people.not-recorded")) : "–"),
     cell("acts", ...acts(one)),
   );
 }

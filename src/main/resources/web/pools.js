@@ -3,7 +3,8 @@ import { facts, get, me as askMe, post } from "./api.js";
 import { fill, h } from "./dom.js";
 import { dialog } from "./dialogs.js";
 import { confirm, connection, frame, nameTab, toast } from "./frame.js";
-import { ago, at, has, money, n, t } from "./words.js";
+import { money } from "./numbers.js";
+import { ago, at, has, n, t } from "./words.js";
 
 const EVERY_MS = 2000;
 /** What stands in a cell: colour alone tells nothing to many people. Somebody's has their first letter. */

@@ -4,6 +4,7 @@ import { buildLog } from "./buildlog.js";
 import { fill, h } from "./dom.js";
 import { confirm, connection, frame, nameTab, toast } from "./frame.js";
 import { audienceOf } from "./publishedwords.js";
+import { isSilent, previewOf } from "./session.js";
 import { appUse, linkField } from "./use.js";
 import { buildsOf, versionTable } from "./versions.js";
 import { n, t } from "./words.js";
@@ -19,7 +20,7 @@ const online = connection(main);
 const head = h("div.stack");
 const [versions, audience, secrets, end] = ["versions", "audience", "secrets", "end"].map((id) => h("section.stack", { "aria-labelledby": id }));
 const build = buildLog(RESOURCE, look);
-const use = appUse();
+const use = appUse((session) => button("button.quiet.bad", "session.stop", () => stop([session]), session.owner));
 const used = h("div.use", { hidden: true }, ...use.parts);
 let looks = 0;
 let newestLook = Promise.resolve();
@@ -40,8 +41,8 @@ async function look() {
 async function load(turn) {
   try {
     const app = await get(RESOURCE, 404);
-    if (app.offered) await use.load(app.app);
-    if (turn === looks) show(app);
+    const sessions = app.offered ? await use.load(app.app) : [];
+    if (turn === looks) show({ ...app, sessions });
     online(true);
   } catch (trouble) {
     // it is deleted, or has other owners now
@@ -111,6 +112,7 @@ function headOf(app) {
   const rename = button("button.quiet", "published.rename", async () => (await forms()).titleForm(app));
   return [
     h("div.row.between", {}, h("h1", {}, app.title), h("div.row", {}, rename, isOpen && h("a.button.plain", { href: app.url, target: "_blank" }, t("session.open")))),
+    app.description && h("p.soft", { key: "description" }, app.description),
     h("p.summary", {}, app.live ? t("published.live", { number: app.live }) : t("published.not-live"), " ", app.offered && use.summary.textContent),
     app.live && !app.offered && h("p.sheet.attention", { key: "taken" }, t("published.taken", app)),
     !mayPublish && h("p.sheet.attention", { key: "may-not" }, t("published.may-not")),
@@ -132,7 +134,14 @@ function versionsOf(app, isOwner) {
       build.focus();
     },
   };
-  return [heading("versions", "version.title", isOwner && button("button.primary", "upload.version", upload)), versionTable(app, acts), h("p.hint", {}, t("version.hint"))];
+  const outdated = app.sessions.filter((/** @type {App} */ it) => app.live && it.version && it.version !== app.live && it.state !== "draining" && !previewOf(it) && !isSilent(it));
+  const warning = outdated.length > 0 && h("div.row", { key: "outdated" }, h("p.warning", {}, n("version.outdated", outdated.length)), button("button.plain", "version.stop-outdated", () => stop(outdated)));
+  return [heading("versions", "version.title", isOwner && button("button.primary", "upload.version", upload)), versionTable(app, acts), warning, h("p.hint", {}, t("version.hint"))];
+}
+
+/** @param {App[]} sessions */
+async function stop(sessions) {
+  if (await confirm(n("version.stop-title", sessions.length), t("version.stop-what"), t("session.stop"))) await asSelf(() => Promise.all(sessions.map(({ id }) => remove(`${RESOURCE}/sessions/${id}`))));
 }
 
 /**

@@ -1,5 +1,5 @@
-// The dialogs that change a published app's title, audience and secrets.
-import { post } from "./api.js";
+// The dialogs that change a published app's title, description, audience and secrets.
+import { list, post } from "./api.js";
 import { h } from "./dom.js";
 import { field, formDialog } from "./form.js";
 import { t } from "./words.js";
@@ -7,34 +7,47 @@ import { t } from "./words.js";
 /** @typedef {Record<string, any>} App as the API shows it */
 
 const TITLE_MOST = 1024;
+const MAX_DESCRIPTION_LENGTH = 300;
+const MAX_GROUPS_SHOWN = 20;
 const AS_TYPED = { autocomplete: "off", autocapitalize: "none", spellcheck: "false" };
 
 /** @param {App} app */
-export function titleForm({ guid, title }) {
+export function titleForm({ guid, title, description = "" }) {
   const typed = h("input", { required: true, maxlength: TITLE_MOST, autocomplete: "off", value: title });
-  return formDialog(t("published.rename"), t("published.save"), [field("app-title", t("published.new-title"), typed, t("published.address-stays"))], () =>
-    post(`/published/${guid}/title`, { title: typed.value.trim() }),
-  );
+  const text = h("input", { maxlength: MAX_DESCRIPTION_LENGTH, autocomplete: "off", value: description });
+  const fields = [field("app-title", t("published.new-title"), typed, t("published.address-stays")), field("app-description", t("published.description"), text, t("published.description-hint"))];
+  return formDialog(t("published.rename"), t("published.save"), fields, async () => {
+    await post(`/published/${guid}/title`, { title: typed.value.trim() });
+    await post(`/published/${guid}/description`, { description: text.value });
+  });
 }
 
 /** @param {App} app */
-export function audienceForm({ guid, permissions }) {
-  const [groups, users, owners] = ["groups", "users", "owners"].map((list) => h("input", { ...AS_TYPED, value: permissions[list].join(", "), required: list === "owners" }));
+export async function audienceForm({ guid, permissions }) {
+  /** @type {{ name: string, members: number }[]} */
+  const known = await list(`/published/${guid}/groups`);
+  const shown = known.slice(0, MAX_GROUPS_SHOWN).map(({ name, members }) => `${name} (${members})`).join(", ") + (known.length > MAX_GROUPS_SHOWN ? ", …" : "");
+  const accepted = new Set([...known.map(({ name }) => name), ...permissions.groups]);
+  const [groups, users, owners] = ["groups", "users", "owners"].map((part) => h("input", { ...AS_TYPED, value: permissions[part].join(", "), required: part === "owners" }));
   const everybody = h("input", { type: "checkbox", checked: permissions.everybody });
   everybody.onchange = () => (groups.disabled = users.disabled = everybody.checked);
   everybody.onchange();
   const fields = [
     h("label.check", {}, everybody, t("audience.everybody")),
-    field("audience-groups", t("audience.groups"), groups, t("audience.commas")),
+    field("audience-groups", t("audience.groups"), groups, `${t("audience.commas")} ${shown && t("audience.known", { groups: shown })}`),
     field("audience-users", t("audience.users"), users),
     field("audience-owners", t("audience.owners"), owners, t("audience.owners-hint")),
   ];
   const people = (/** @type {HTMLInputElement} */ input) => input.value.toLowerCase().split(/[\s,;]+/).filter(Boolean);
   // a directory calls a group "cn=stats,ou=groups" or "Domain Users"
   const groupNames = () => groups.value.split(/,(?!\w+=)/).map((/** @type {string} */ name) => name.trim()).filter(Boolean);
-  return formDialog(t("audience.title"), t("published.save"), fields, () =>
-    post(`/published/${guid}/permissions`, { everybody: everybody.checked, groups: groupNames(), users: people(users), owners: people(owners) }),
-  );
+  return formDialog(t("audience.title"), t("published.save"), fields, async () => {
+    // This only warns once, because a directory's group is unknown until one of its members has signed in.
+    const unknown = everybody.checked ? [] : groupNames().filter((/** @type {string} */ name) => !accepted.has(name));
+    for (const name of unknown) accepted.add(name);
+    if (unknown.length > 0) throw new Error(t("audience.unknown", { groups: unknown.join(", ") }));
+    await post(`/published/${guid}/permissions`, { everybody: everybody.checked, groups: groupNames(), users: people(users), owners: people(owners) });
+  });
 }
 
 /**

@@ -9,8 +9,9 @@ const PEOPLE = [1, 2, 5, 10, 20];
  * @param {(verb: string, body?: object) => Promise<any>} bar.post rejects with the reason in the reader's words
  * @param {(tag: string, attributes: object, ...children: any[]) => HTMLElement} bar.element
  * @param {(instant: string) => string} bar.timeOfDay
+ * @param {boolean} bar.editsApart whether people in the session do not see each other's edits
  */
-export function sharingDialog({ say, post, element, timeOfDay }) {
+export function sharingDialog({ say, post, element, timeOfDay, editsApart }) {
   const trouble = element("p", { class: "trouble", role: "alert" });
   const people = element("ul", { class: "people" });
   const admins = element("p", { class: "soft" }, say("share.admins"));
@@ -26,6 +27,7 @@ export function sharingDialog({ say, post, element, timeOfDay }) {
       "dialog",
       { class: "card", "aria-labelledby": "share-title" },
       element("h2", { id: "share-title" }, say("share.title")),
+      ...(editsApart ? [element("p", { class: "caution" }, say("share.apart"))] : []),
       people,
       form,
       made,
@@ -52,11 +54,12 @@ export function sharingDialog({ say, post, element, timeOfDay }) {
   }
 
   /** @param {any} state */
-  function update({ sharing }) {
+  function update({ sharing, names = {} }) {
+    const nameOf = (/** @type {string} */ user) => (Object.hasOwn(names, user) ? `${names[user]}, ${user}` : user);
     const { participants = [], links = [] } = sharing ?? {};
     people.replaceChildren(
       ...participants.map((/** @type {any} */ each) =>
-        row(`${each.user} ${say(each.role === "view" ? "share.looks" : "share.works")}`, say(each.here ? "share.until" : "share.away", { time: timeOfDay(each.until) }), "share.send-away", { user: each.user }),
+        row(`${nameOf(each.user)} ${say(each.role === "view" ? "share.looks" : "share.works")}`, say(each.here ? "share.until" : "share.away", { time: timeOfDay(each.until) }), "share.send-away", { user: each.user }),
       ),
       ...links.map((/** @type {any} */ each) =>
         row(say("share.link", { came: each.came, people: each.people }), say("share.until", { time: timeOfDay(each.until) }), "share.end-link", { link: each.id }),

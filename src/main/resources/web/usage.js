@@ -2,7 +2,8 @@
 import { facts, get, list, me as askMe } from "./api.js";
 import { fill, h, svg } from "./dom.js";
 import { frame, nameTab, toast } from "./frame.js";
-import { decimal, duration, money, n, now, percent, t } from "./words.js";
+import { money } from "./numbers.js";
+import { decimal, duration, locale, n, now, percent, t } from "./words.js";
 import { zoneHint } from "./zone.js";
 
 /** From the bottom of a bar to its top. Who waits in line and what starts is of no use to anybody yet. */
@@ -81,8 +82,9 @@ function total(lines, part) {
   return lines.reduce((sum, line) => sum + seconds(line, part), 0);
 }
 
+/** Always in hours, so that the cells of a row can be compared. */
 function hours(value) {
-  return value > 0 && value < HOUR ? `${decimal(value / 60)} min` : `${decimal(value / HOUR)} h`;
+  return value > 0 && value < HOUR / 10 ? `< ${decimal(0.1)} h` : `${decimal(value / HOUR)} h`;
 }
 
 /** What waits warm costs, and spares people a wait: the two are read together. */
@@ -100,9 +102,9 @@ function sentences(lines) {
 function bars({ from, until, zone, items }) {
   const [begin, end] = [Date.parse(from), Date.parse(until)];
   const x = (time) => ((Date.parse(time) - begin) / (end - begin)) * WIDTH;
-  const top = Math.max(60, ...items.map((line) => PARTS.reduce((sum, part) => sum + seconds(line, part), 0)));
+  const top = Math.max(HOUR / 10, ...items.map((line) => PARTS.reduce((sum, part) => sum + seconds(line, part), 0)));
   const words = end - begin > 2 * 24 * HOUR * 1000 ? { day: "numeric", month: "short" } : { hour: "numeric", minute: "2-digit" };
-  const day = new Intl.DateTimeFormat(document.documentElement.lang, { timeZone: zone, ...words });
+  const day = new Intl.DateTimeFormat(locale, { timeZone: zone, ...words });
   const label = sentences(items).join(" ");
   return [
     h("p.top", { "aria-hidden": "true" }, hours(top)),

@@ -1,7 +1,7 @@
-// Whose a session is, in words.
+// The owner and the state of a session, in lists of other users' sessions.
 import { h } from "./dom.js";
-import { isShared, isWarm } from "./session.js";
-import { t } from "./words.js";
+import { chip, isLive, isShared, isSilent, isWarm } from "./session.js";
+import { t, userName } from "./words.js";
 
 /** @typedef {Record<string, any>} Session as the API shows one */
 
@@ -17,5 +17,22 @@ export function ownersWords(session) {
 /** @param {Session} session */
 export function whose(session) {
   const words = ownersWords(session);
-  return words ? h("span.soft", { title: session.owner }, words) : session.owner;
+  return words ? h("span.soft", { title: session.owner }, words) : personName(session.owner, session.ownerName);
+}
+
+/**
+ * @param {string} user
+ * @param {string} [realName]
+ */
+export function personName(user, realName) {
+  return realName ? `${realName} (${userName(user)})` : userName(user);
+}
+
+/**
+ * A session whose page has crashed is still running, but must not look healthy.
+ * @param {Session} session
+ */
+export function stateChip(session) {
+  if (!session.failed || isSilent(session)) return chip(session);
+  return h("span.chip.lost", { title: session.pageError?.message }, t(isLive(session) ? "app.had-error" : "app.ended-with-error"));
 }

@@ -5,7 +5,7 @@ const language = document.documentElement.lang || "en";
 const files = ["", ...(document.documentElement.dataset.words?.split(" ") ?? [])];
 const bundle = Object.assign({}, ...(await Promise.all(files.map(load))));
 // a British reader of the English page has another clock than an American one
-const locale = navigator.languages?.find((tag) => tag.split("-")[0] === language) ?? language;
+export const locale = navigator.languages?.find((tag) => tag.split("-")[0] === language) ?? language;
 const plurals = new Intl.PluralRules(language);
 const relative = new Intl.RelativeTimeFormat(language, { numeric: "auto" });
 const clock = new Intl.DateTimeFormat(locale, { hour: "numeric", minute: "2-digit" });
@@ -13,7 +13,6 @@ const dayAndClock = new Intl.DateTimeFormat(locale, { weekday: "short", hour: "n
 const dateAndClock = new Intl.DateTimeFormat(locale, { day: "numeric", month: "short", hour: "numeric", minute: "2-digit" });
 const dateAndYear = new Intl.DateTimeFormat(locale, { day: "numeric", month: "short", year: "numeric" });
 const plain = new Intl.NumberFormat(language, { maximumFractionDigits: 0 });
-const cents = new Intl.NumberFormat(language, { minimumFractionDigits: 2, maximumFractionDigits: 2 });
 const fine = new Intl.NumberFormat(language, { maximumFractionDigits: 1 });
 /** beyond half a year, a date without its year is taken for the nearer one */
 const YEARLESS_DAYS_MOST = 182;
@@ -86,12 +85,6 @@ export function duration(ms) {
   return `${Math.floor(minutes / 60)} h ${String(minutes % 60).padStart(2, "0")} min`;
 }
 
-/** Of what is only guessed: "1 min", "25 min", "2 h". */
-export function about(seconds) {
-  const minutes = Math.max(1, Math.round(seconds / 60));
-  return minutes < 90 ? `${minutes} min` : `${plain.format(Math.round(minutes / 60))} h`;
-}
-
 /** Binary units, as `memory: 2G` in the configuration means them. */
 export function bytes(count) {
   const units = ["B", "KiB", "MiB", "GiB", "TiB"];
@@ -111,9 +104,4 @@ export function percent(value) {
 /** at most one digit behind the point */
 export function decimal(value) {
   return fine.format(value);
-}
-
-/** In the currency of the settings, which nobody names. */
-export function money(value) {
-  return cents.format(value);
 }

@@ -261,6 +261,10 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         }
     }
 
+    LogFile logFile(SessionId id) {
+        return agentParts.logOf(id);
+    }
+
     @Override
     public Optional<Duration> usualStart(SessionKey key) {
         return usual.of(key.app());

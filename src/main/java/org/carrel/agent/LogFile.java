@@ -41,7 +41,7 @@ record LogFile(Path file, Path copies, long most, int keep) {
     /// Rotates when it has grown too long. What is written between the copy and the truncation is lost.
     /// @return whether it did
     boolean rotate() throws IOException {
-        if (!isTooLong()) return false;
+        if (size() <= most) return false;
         try {
             if (keep > 0) {
                 for (int i = keep - 1; i >= 1; i--) shift(i, i + 1);
@@ -56,12 +56,13 @@ record LogFile(Path file, Path copies, long most, int keep) {
         return true;
     }
 
-    private boolean isTooLong() {
+    /// @return 0 if there is no log
+    long size() {
         try {
             BasicFileAttributes it = Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-            return it.isRegularFile() && it.size() > most;
+            return it.isRegularFile() ? it.size() : 0;
         } catch (IOException none) {
-            return false;
+            return 0;
         }
     }
 

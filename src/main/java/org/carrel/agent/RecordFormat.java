@@ -139,6 +139,7 @@ final class RecordFormat {
         record.warmSince().ifPresent(at -> tree.put("warmSince", at.toString()));
         record.directory().ifPresent(directory -> tree.put("directory", directory));
         record.publishedApp().ifPresent(guid -> tree.put("publishedApp", guid));
+        record.release().ifPresent(name -> tree.put("release", name));
         if (record.demand().gpus() > 0) tree.put("gpus", record.demand().gpus());
         if (!record.gpus().isEmpty()) record.gpus().forEach(tree.putArray("gpuNames")::add);
         if (!record.chosen().isEmpty()) record.chosen().options().forEach(tree.putObject("chosen")::put);
@@ -191,7 +192,8 @@ final class RecordFormat {
                 new Selection(texts(tree.path("chosen"))),
                 gpus(tree.path("gpuNames")),
                 optional(tree, "account", account -> new AccountId(account.asText())),
-                optional(tree, "publishedApp", JsonNode::asText));
+                optional(tree, "publishedApp", JsonNode::asText),
+                optional(tree, "release", JsonNode::asText));
     }
 
     private static List<String> gpus(JsonNode array) {

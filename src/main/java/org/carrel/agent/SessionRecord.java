@@ -35,7 +35,7 @@ import org.carrel.kind.KindDriver.Served;
 /// @param endedAt      when it was known to be gone
 /// @param warmSince    when it was begun, where it waited for its user and has one now; `since` is then when that was
 /// @param directory    its app's, as it was when it began
-/// @param chosen       as in `Session`, `gpus`, `account` and `publishedApp`
+/// @param chosen       as in `Session`, `gpus`, `account`, `publishedApp` and `release`
 record SessionRecord(
         SessionId id,
         SessionKey key,
@@ -59,7 +59,8 @@ record SessionRecord(
         Selection chosen,
         List<String> gpus,
         Optional<AccountId> account,
-        Optional<String> publishedApp) {
+        Optional<String> publishedApp,
+        Optional<String> release) {
     SessionRecord {
         gpus = List.copyOf(gpus);
         inject = List.copyOf(inject);
@@ -111,7 +112,8 @@ record SessionRecord(
                 chosen,
                 gpus,
                 by.account(),
-                publishedApp);
+                publishedApp,
+                release);
     }
 
     /// Of a seat in this one, from `claimed` on its user's.
@@ -140,7 +142,8 @@ record SessionRecord(
                 chosen,
                 gpus,
                 account,
-                publishedApp);
+                publishedApp,
+                release);
     }
 
     /// When its workload was begun.
@@ -186,11 +189,12 @@ record SessionRecord(
                 chosen,
                 gpus,
                 owner,
-                publishedApp);
+                publishedApp,
+                release);
     }
 
     Session in(org.carrel.domain.session.SessionState state) {
         return new Session(
-                id, key, kind, demand, node, since, state, Sharing.NONE, chosen, gpus, account, publishedApp);
+                id, key, kind, demand, node, since, state, Sharing.NONE, chosen, gpus, account, publishedApp, release);
     }
 }

@@ -480,7 +480,8 @@ final class SessionStart {
                 session.chosen(),
                 session.gpus(),
                 session.account(),
-                session.publishedApp());
+                session.publishedApp(),
+                session.release());
     }
 
     /// A visitor comes once, whose a warm session will be nobody knows, and a shared one is many's: nothing that one

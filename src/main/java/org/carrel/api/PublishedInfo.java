@@ -30,4 +30,5 @@ public record PublishedInfo(
         boolean trusted,
         boolean heldBack,
         List<PublishedVersion> versions,
-        List<PublishedDeployment> deployments) {}
+        List<PublishedDeployment> deployments,
+        @Nullable String description) {}

@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
 /// @param gpus        names of those that are its own
 /// @param endedAt     when it was known to have ended
 /// @param appOwners   present where its app is a published one: only these and administrators read its log
+/// @param ownerName   the owner's real name, from a class list
+/// @param version     the number of the published app's version that the session runs
+/// @param failed      true if the session ended with an error, or has a `pageError`
+/// @param pageError   the latest error that ended a page while the session kept running
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record SessionInfo(
         String id,
@@ -58,4 +62,12 @@ public record SessionInfo(
         @Nullable Map<String, String> choices,
         @Nullable List<String> gpus,
         @Nullable Instant endedAt,
-        @Nullable List<String> appOwners) {}
+        @Nullable List<String> appOwners,
+        @Nullable String ownerName,
+        @Nullable Integer version,
+        @Nullable Boolean failed,
+        @Nullable PageErrorInfo pageError) {
+    /// @param message only for those who may read the session's log
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public record PageErrorInfo(Instant at, @Nullable String message) {}
+}

@@ -120,6 +120,8 @@ final class NodesCommand implements Callable<Integer> {
     }
 
     private static List<String> row(NodeInfo node) {
+        // The last measurements of a node that is not responding say nothing about the present.
+        boolean measured = !node.state().equals("unreachable");
         return List.of(
                 node.name(),
                 node.state(),
@@ -129,9 +131,11 @@ final class NodesCommand implements Callable<Integer> {
                         .map(millis -> Formatting.seconds(millis) + " ago")
                         .orElse("-"),
                 node.sessions() + "/" + node.maxSessions(),
-                String.format(Locale.ROOT, "%.0f %%", node.cpuPercent()),
-                Formatting.bytes(node.memoryUsedBytes()) + "/" + Formatting.bytes(node.memoryTotalBytes()),
-                String.format(Locale.ROOT, "%.2f", node.load1()),
+                measured ? String.format(Locale.ROOT, "%.0f %%", node.cpuPercent()) : "-",
+                measured
+                        ? Formatting.bytes(node.memoryUsedBytes()) + "/" + Formatting.bytes(node.memoryTotalBytes())
+                        : "-",
+                measured ? String.format(Locale.ROOT, "%.2f", node.load1()) : "-",
                 node.version().isEmpty() ? "-" : new ProgramVersion(node.version(), node.commit()).toString());
     }
 

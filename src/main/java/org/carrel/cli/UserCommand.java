@@ -340,7 +340,8 @@ final class UserCommand implements Runnable {
 
         private UserInfo known(ApiClient client) throws IOException, Failure {
             return client.list(ApiWords.USERS, UserInfo.class).stream()
-                    .filter(it -> it.user().equals(user))
+                    // A student number is stored with an underscore in front.
+                    .filter(it -> it.user().equals(user.replaceFirst("^[0-9]", "_$0")))
                     .findFirst()
                     .orElseThrow(() -> new Failure(
                             Exit.NOT_FOUND, "User " + user + " not found. To list the users, run: carrel user list"));

@@ -1,7 +1,6 @@
 package org.carrel.course;
 
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,6 +16,7 @@ import org.carrel.domain.course.Course;
 import org.carrel.domain.course.Meeting;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.HistoryQuery;
+import org.carrel.domain.session.PageError;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
@@ -24,14 +24,13 @@ import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 import org.carrel.port.History;
+import org.carrel.port.PageErrors;
 
-/// Who came to a meeting, by the sessions that run and those that machines remember: at most `PAGES_MOST` pages of the
-/// history for each app.
+/// Who came to a meeting, by the sessions that run and those that machines remember.
 /// @param sessions by their owners, then by their beginning
 /// @param silent   machines that didn't tell
 public record CourseAttendance(
         Meeting meeting, List<Session> sessions, List<Owner> waiting, List<Owner> absent, Set<NodeName> silent) {
-    private static final int PAGES_MOST = 25;
 
     public static CourseAttendance of(Course course, Meeting meeting, Courses courses, History history)
             throws InterruptedException {
@@ -43,11 +42,11 @@ public record CourseAttendance(
                 .collect(Collectors.toSet());
         Map<SessionId, Session> known = new HashMap<>(history.views().current().sessions());
         Set<NodeName> silent = new HashSet<>();
-        for (AppId app : course.apps())
-            for (History.Found page : ended(app, meeting, history)) {
-                page.sessions().forEach(it -> known.put(it.id(), it));
-                silent.addAll(page.silent());
-            }
+        for (AppId app : course.apps()) {
+            History.Found ended = history.search(endedSince(meeting, app), _ -> true, Integer.MAX_VALUE);
+            ended.sessions().forEach(it -> known.put(it.id(), it));
+            silent.addAll(ended.silent());
+        }
         List<Session> sessions = known.values().stream()
                 .filter(it -> course.isOwn(it.key(), members) && meeting.overlaps(new Meeting(it.since(), endOf(it))))
                 .sorted(Comparator.comparing(Session::owner).thenComparing(Session::since))
@@ -65,33 +64,32 @@ public record CourseAttendance(
     }
 
     /// What broke afterwards is no matter of the course.
-    public List<Session> broken() {
+    public List<Session> broken(PageErrors pageErrors) {
         return sessions.stream()
-                .filter(it -> it.state() instanceof SessionState.Ended(var end, var at)
-                        && end.isFault()
-                        && at.isBefore(meeting.until()))
+                .filter(it -> endedByFault(it)
+                        || pageErrors.of(it.id()).filter(this::isDuringMeeting).isPresent())
                 .toList();
     }
 
-    private static List<History.Found> ended(AppId app, Meeting meeting, History history) throws InterruptedException {
-        List<History.Found> pages = new ArrayList<>();
-        Instant until = HistoryQuery.LATEST;
-        while (pages.size() < PAGES_MOST) {
-            History.Found page = history.find(new HistoryQuery(
-                    Optional.empty(),
-                    Optional.of(app),
-                    Optional.empty(),
-                    meeting.from(),
-                    until,
-                    meeting.until(),
-                    HistoryQuery.MOST));
-            pages.add(page);
-            if (page.sessions().size() < HistoryQuery.MOST) break;
-            // others may have ended at the very time of the last one
-            Instant last = endOf(page.sessions().getLast());
-            until = last.plusNanos(1).equals(until) ? last : last.plusNanos(1);
-        }
-        return pages;
+    private boolean endedByFault(Session session) {
+        return session.state() instanceof SessionState.Ended(var end, var at)
+                && end.isFault()
+                && at.isBefore(meeting.until());
+    }
+
+    private boolean isDuringMeeting(PageError error) {
+        return error.first().isBefore(meeting.until()) && !error.last().isBefore(meeting.from());
+    }
+
+    private static HistoryQuery endedSince(Meeting meeting, AppId app) {
+        return new HistoryQuery(
+                Optional.empty(),
+                Optional.of(app),
+                Optional.empty(),
+                meeting.from(),
+                HistoryQuery.LATEST,
+                meeting.until(),
+                HistoryQuery.MOST);
     }
 
     private static Instant endOf(Session session) {

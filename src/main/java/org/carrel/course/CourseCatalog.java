@@ -16,6 +16,7 @@ import org.carrel.domain.app.Warm;
 import org.carrel.domain.course.Course;
 import org.carrel.domain.pool.ExpectedUsers;
 import org.carrel.domain.publish.LogReaders;
+import org.carrel.domain.publish.SessionVersion;
 import org.carrel.domain.quota.Allowance;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
@@ -72,6 +73,11 @@ public final class CourseCatalog implements AppCatalog {
     @Override
     public boolean awaitFiles(Published published, Duration wait) throws IOException, InterruptedException {
         return ofSettings.awaitFiles(published, wait);
+    }
+
+    @Override
+    public Optional<SessionVersion> versionOf(Session session) {
+        return ofSettings.versionOf(session);
     }
 
     @Override

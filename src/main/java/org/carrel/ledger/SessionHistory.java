@@ -168,7 +168,8 @@ public final class SessionHistory implements AutoCloseable {
             EndParts end,
             @Nullable Map<String, String> choices,
             @Nullable String account,
-            @Nullable String publishedApp) {
+            @Nullable String publishedApp,
+            @Nullable String release) {
         static Line of(Session past) {
             Ended ended = (Ended) past.state();
             EndParts end = EndParts.of(ended.end());
@@ -190,7 +191,8 @@ public final class SessionHistory implements AutoCloseable {
                             last.stream().map(Line::cut).toList()),
                     past.chosen().options(),
                     past.account().map(AccountId::value).orElse(null),
-                    past.publishedApp().orElse(null));
+                    past.publishedApp().orElse(null),
+                    past.release().orElse(null));
         }
 
         private static String cut(String text) {
@@ -210,7 +212,8 @@ public final class SessionHistory implements AutoCloseable {
                     choices == null ? Selection.NONE : new Selection(choices),
                     List.of(),
                     Optional.ofNullable(account).map(AccountId::new),
-                    Optional.ofNullable(publishedApp));
+                    Optional.ofNullable(publishedApp),
+                    Optional.ofNullable(release));
         }
     }
 }

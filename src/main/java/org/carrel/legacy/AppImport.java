@@ -53,7 +53,8 @@ record AppImport(LegacyApp old, AccountNames accounts) {
         AppLabels labels = new AppLabels(
                 confirmed(known.name(), names.at(), names.value().name()),
                 confirmed(known.title(), names.at(), names.value().title()),
-                confirmed(known.address(), names.at(), known.addressFor(names.value())));
+                confirmed(known.address(), names.at(), known.addressFor(names.value())),
+                known.description());
         return app.with(
                 labels,
                 app.rights(),

@@ -54,6 +54,13 @@ final class JoinPages {
     }
 
     private Answer ask(Request request, Principal who, String id) {
+        if (!who.isAdmin() && !id.isEmpty())
+            return means.refusal(
+                    request,
+                    403,
+                    "needs-link",
+                    "You need a share link",
+                    "Ask the user to click Share in the session and to send you the link.");
         Optional<Session> session = sessionFor(who, id);
         if (session.isEmpty()) return means.absent(request);
         if (means.mayUse(session.get().id(), who).isPresent())

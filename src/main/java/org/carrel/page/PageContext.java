@@ -3,6 +3,7 @@ package org.carrel.page;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -148,7 +149,7 @@ record PageContext(
                 session.state() instanceof SessionState.Ended ended ? ended.at() : null,
                 lastLines(request, session, end),
                 appOwners(session),
-                portal + againPath(session),
+                portal + restartPath(session, request.head()),
                 portal + "/",
                 session.owner().value());
         return writer.everyday(request.head(), 410, facts, web);
@@ -201,7 +202,7 @@ record PageContext(
 
     /// where in its session a link to an app leads
     DeepLink landing(RequestHead head) {
-        return DeepLink.of(head.query(), settings.wholeLinks());
+        return DeepLink.of(RestartLinks.withoutSignature(head.query()), settings.wholeLinks());
     }
 
     static String startPath(SessionKey key) {
@@ -210,13 +211,25 @@ record PageContext(
     }
 
     /// Where one like it begins: with what was chosen for it, as far as its app still offers that.
-    String againPath(Session past) {
+    private String againPath(Session past) {
         String chosen = catalogue
                 .find(past.app())
                 .map(entry -> entry.app().choices().unusual(past.chosen()))
                 .map(options -> options.toString().replace(',', '&'))
                 .orElse("");
         return startPath(past.key()) + (chosen.isEmpty() ? "" : "?" + chosen);
+    }
+
+    /// The same for a button on the page that was requested, which may be on the session's own origin.
+    String restartPath(Session past, RequestHead head) {
+        boolean isOnPortal = addresses.get().hosts().contains(head.host());
+        return isOnPortal || !(past.owner() instanceof UserId)
+                ? againPath(past)
+                : restartLinks().sign(againPath(past), past.owner());
+    }
+
+    RestartLinks restartLinks() {
+        return new RestartLinks(auth.signer(), InstantSource.system());
     }
 
     static String waitPath(SessionId id) {
@@ -273,6 +286,10 @@ record PageContext(
                 "not-found",
                 "Page not found",
                 "This page or session does not exist, or it belongs to another user.");
+    }
+
+    Answer.Whole onlyForAdministrators(Request request) {
+        return refusal(request, 403, "admins-only", "Access denied", "Only administrators can open this page.");
     }
 
     /// absent unless its app is a published one

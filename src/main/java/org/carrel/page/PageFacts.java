@@ -484,6 +484,8 @@ public sealed interface PageFacts {
     /// @param adminsEnter administrators come in without asking
     /// @param sharing     for its user: who else may use it
     /// @param notices to all users, now
+    /// @param version of a published app: `current | superseded | withdrawn`
+    /// @param names   real names by user name: of the guests for the owner, and of the owner for a guest
     record BesideState(
             String session,
             String app,
@@ -506,5 +508,8 @@ public sealed interface PageFacts {
             List<String> roles,
             boolean adminsEnter,
             @Nullable SharingInfo sharing,
-            List<NoticeInfo> notices) {}
+            List<NoticeInfo> notices,
+            String kind,
+            @Nullable String version,
+            Map<String, String> names) {}
 }

@@ -270,8 +270,7 @@ public final class PortalPages implements Pages {
         if (head.method().equals("POST")) return refuseForm(request);
         Optional<Answer> other = byOtherCookie(request);
         if (other.isPresent()) return other.get();
-        // Users who are not administrators get the same response as for a page that does not exist.
-        if (denial instanceof Denial.MissingScope) return means.absent(request);
+        if (denial instanceof Denial.MissingScope) return means.onlyForAdministrators(request);
         return Navigation.wantsPage(head)
                 ? signIn.leadThere(head)
                 : Problems.of(head, 401, "authentication required; sign in first");

@@ -2,8 +2,10 @@ package org.carrel.page;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 import org.carrel.api.Json;
 import org.carrel.api.NoticeInfo;
 import org.carrel.api.SharingInfo;
@@ -68,11 +70,25 @@ final class SessionBarStates {
                 verdict.filter(IdleVerdict::stopsAnyway).isPresent(),
                 session.state().isLive() ? view.silentSince(session).orElse(null) : null,
                 portal + "/",
-                portal + (session.state().isLive() ? PageContext.startPath(session.key()) : means.againPath(session)),
+                portal
+                        + (session.state().isLive() || !own
+                                ? PageContext.startPath(session.key())
+                                : means.restartPath(session, head)),
                 own ? roles(session, head) : List.of(),
                 rules(session).administrators(),
                 own && !session.sharing().equals(Sharing.NONE) ? SharingInfo.of(session.sharing()) : null,
-                means.settings().notices().shown().stream().map(NoticeInfo::of).toList());
+                means.settings().notices().shown().stream().map(NoticeInfo::of).toList(),
+                session.kind().value(),
+                means.catalogue()
+                        .versionOf(session)
+                        .map(it -> it.status().name().toLowerCase(Locale.ROOT))
+                        .orElse(null),
+                means.users()
+                        .realNamesOf(
+                                own
+                                        ? session.sharing().participants().stream()
+                                                .map(Participant::user)
+                                        : Stream.of(session.owner())));
     }
 
     private SharingRules rules(Session session) {

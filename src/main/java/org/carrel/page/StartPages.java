@@ -22,6 +22,7 @@ import org.carrel.domain.user.Principal;
 import org.carrel.http.Answer;
 import org.carrel.http.Request;
 import org.carrel.http.Request.Proof;
+import org.carrel.http.RequestHead;
 import org.carrel.http.RequestId;
 import org.carrel.page.PageFacts.ConsentFacts;
 import org.carrel.page.PageFacts.EndedFacts;
@@ -62,8 +63,7 @@ final class StartPages {
         View view = means.views().current();
         Optional<Session> live = means.live(wanted.get().key());
         // a link from elsewhere may lead to somebody's session, but not to a place in it that only its sender knows
-        boolean ask =
-                !Navigation.mayStart(request.head()) || request.parameters().containsKey(DeepLink.ASK);
+        boolean ask = !mayStart(request.head(), who) || request.parameters().containsKey(DeepLink.ASK);
         if (live.isPresent()
                 && Navigation.wantsPage(request.head())
                 && (!ask || landing(request).isFrontDoor())) {
@@ -82,6 +82,13 @@ final class StartPages {
         return ask || request.proof() != Proof.COOKIE
                 ? consent(request, who, wanted.get())
                 : wanted.get().begin().answer(request);
+    }
+
+    private boolean mayStart(RequestHead head, Principal who) {
+        return Navigation.mayStart(head)
+                || head.method().equals("GET")
+                        && !Navigation.isAhead(head)
+                        && means.restartLinks().isValid(Navigation.target(head), who.user());
     }
 
     /// the button of the consent page

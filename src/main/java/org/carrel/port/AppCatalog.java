@@ -12,6 +12,7 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.app.Published;
 import org.carrel.domain.publish.LogReaders;
+import org.carrel.domain.publish.SessionVersion;
 import org.carrel.domain.quota.Allowance;
 import org.carrel.domain.quota.GroupRules;
 import org.carrel.domain.session.Session;
@@ -52,6 +53,11 @@ public interface AppCatalog {
     /// Of a session of a published app, also of a deleted one.
     /// @return empty for others: their log is their user's
     default Optional<LogReaders> logReaders(Session session) {
+        return Optional.empty();
+    }
+
+    /// @return empty unless the session is known to run a version of a published app
+    default Optional<SessionVersion> versionOf(Session session) {
         return Optional.empty();
     }
 

@@ -58,6 +58,12 @@ public interface Publishing {
     /// @param title likewise
     PublishedApp rename(Asker asker, String app, String name, String title) throws PublishRefusal, InterruptedException;
 
+    /// @param description for the app's tile; may be empty
+    PublishedApp describe(Asker asker, String app, String description) throws PublishRefusal, InterruptedException;
+
+    /// Stops a user's session of this app, for example one that runs a version that was rolled back.
+    void stopSession(Asker asker, String app, String session) throws PublishRefusal, InterruptedException;
+
     /// For sessions that begin from now on.
     /// @param changes one without a value is removed
     PublishedApp setVariables(Asker asker, String app, Map<String, Optional<SecretValue>> changes)

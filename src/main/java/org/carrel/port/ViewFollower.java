@@ -17,6 +17,14 @@ public final class ViewFollower implements AutoCloseable {
         this.thread = Thread.ofVirtual().name(thread).start(() -> follow(reader));
     }
 
+    /// For a reader that goes through all sessions or nodes, because views can change many times a second.
+    public static ViewFollower atMostEverySecond(String thread, Views views, Reader reader) {
+        return new ViewFollower(thread, views, view -> {
+            reader.read(view);
+            Thread.sleep(Duration.ofSeconds(1));
+        });
+    }
+
     @FunctionalInterface
     public interface Reader {
         void read(View view) throws InterruptedException;

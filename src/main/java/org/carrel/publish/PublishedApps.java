@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.publish.AppAddress;
+import org.carrel.domain.publish.AppLabels;
 import org.carrel.domain.publish.AppNames;
 import org.carrel.domain.publish.AppRecord;
 import org.carrel.domain.publish.AppVersion;
@@ -31,6 +32,7 @@ import org.carrel.domain.publish.Requirements;
 import org.carrel.domain.publish.VersionHistory;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
@@ -278,6 +280,37 @@ public final class PublishedApps implements Publishing {
                             .appOf(session)
                             .filter(it -> it.guid().equals(found.guid()))
                             .isPresent()) parts.sessions().stop(session.id(), because);
+    }
+
+    @Override
+    public PublishedApp describe(Asker asker, String app, String description)
+            throws PublishRefusal, InterruptedException {
+        PublishedApp found = changeable(asker, app);
+        if (description.length() > AppLabels.MAX_DESCRIPTION_LENGTH
+                || description.chars().anyMatch(Character::isISOControl))
+            throw new PublishRefusal(
+                    400,
+                    "a description must be one line of at most " + AppLabels.MAX_DESCRIPTION_LENGTH + " characters");
+        if (description.equals(found.description())) return found;
+        PublishedApp changed = parts.shared().change(found, known -> known.described(description, book.writer()));
+        note(asker, Audit.What.PUBLISHED_CHANGED, changed, "description", description);
+        return changed;
+    }
+
+    @Override
+    public void stopSession(Asker asker, String app, String id) throws PublishRefusal, InterruptedException {
+        PublishedApp found = changeable(asker, app);
+        Session session = Optional.of(id)
+                .filter(SessionId::isWellFormed)
+                .map(SessionId::new)
+                .flatMap(parts.shared().others().view()::session)
+                .filter(it -> parts.catalog().appOf(it).map(PublishedApp::guid).equals(Optional.of(found.guid())))
+                .orElseThrow(() -> new PublishRefusal(404, "session not found for this app"));
+        if (parts.sessions()
+                .stop(session.id(), new End.Stopped(asker.who().user().value()))
+                .isEmpty())
+            throw new PublishRefusal(503, "could not stop the session because its node is not responding");
+        note(asker, Audit.What.SESSION_STOP, found, "session", id);
     }
 
     @Override

@@ -29,6 +29,7 @@ import org.carrel.domain.publish.LogReaders;
 import org.carrel.domain.publish.PublishedApp;
 import org.carrel.domain.publish.PublishingRules;
 import org.carrel.domain.publish.Release;
+import org.carrel.domain.publish.SessionVersion;
 import org.carrel.domain.quota.Allowance;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
@@ -111,7 +112,7 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
                         app.app(),
                         command.kind(),
                         app.names().shown(),
-                        "",
+                        app.description(),
                         Optional.of(directory.toString()),
                         command.words(),
                         command.environment(),
@@ -234,7 +235,7 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
         return key;
     }
 
-    static boolean isTrial(SessionKey key) {
+    public static boolean isTrial(SessionKey key) {
         return key.name().matches(TRIAL + "[0-9a-f]{16}");
     }
 
@@ -253,6 +254,15 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
                 .findFirst()
                 .orElseThrow(() -> new IOException("this version of the app was deleted"));
         return parts.keeper().awaitRunnable(release, wait);
+    }
+
+    @Override
+    public Optional<SessionVersion> versionOf(Session session) {
+        return session.release()
+                .filter(_ -> !isTrial(session.key()))
+                .flatMap(release -> appOf(session)
+                        .map(app -> SessionVersion.of(
+                                app.history(), release, session.key().name())));
     }
 
     @Override

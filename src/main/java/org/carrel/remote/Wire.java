@@ -92,7 +92,8 @@ final class Wire {
                 session.gpus().isEmpty() ? null : session.gpus(),
                 words(session.chosen()),
                 session.account().map(AccountId::value).orElse(null),
-                session.publishedApp().orElse(null));
+                session.publishedApp().orElse(null),
+                session.release().orElse(null));
     }
 
     static Session session(SessionWords words) {
@@ -108,7 +109,8 @@ final class Wire {
                 selection(words.choices()),
                 Optional.ofNullable(words.gpuNames()).orElse(List.of()),
                 Optional.ofNullable(words.account()).map(AccountId::new),
-                Optional.ofNullable(words.publishedApp()));
+                Optional.ofNullable(words.publishedApp()),
+                Optional.ofNullable(words.release()));
     }
 
     /// What a newer node says of it and isn't understood here lets nobody in.

@@ -385,7 +385,8 @@ final class Words {
             @Nullable List<String> gpuNames,
             @Nullable Map<String, String> choices,
             @Nullable String account,
-            @Nullable String publishedApp) {
+            @Nullable String publishedApp,
+            @Nullable String release) {
         SessionWords {
             Wire.must(id, "id");
             Wire.must(key, "key");

@@ -39,6 +39,7 @@ import org.carrel.port.Invites;
 import org.carrel.port.Members;
 import org.carrel.port.Nodes;
 import org.carrel.port.Notices;
+import org.carrel.port.PageErrors;
 import org.carrel.port.Pools;
 import org.carrel.port.Publishing;
 import org.carrel.port.QuotaGrants;
@@ -114,6 +115,7 @@ public final class Api implements Handler {
             UserStatuses statuses,
             Audit audit,
             Troubles troubles,
+            PageErrors pageErrors,
             Notices notices,
             Courses courses,
             Publishing publishing,
@@ -124,7 +126,13 @@ public final class Api implements Handler {
         csrf = parts.csrf();
         users = parts.statuses();
         freshProof = new FreshProof(parts.passwords(), parts.confirmations(), csrf);
-        SessionMapper folding = new SessionMapper(parts.addresses(), parts.rules(), parts.local(), parts.catalogue());
+        SessionMapper folding = new SessionMapper(
+                parts.addresses(),
+                parts.rules(),
+                parts.local(),
+                parts.catalogue(),
+                users.accounts(),
+                parts.pageErrors());
         History history = new History(parts.views(), parts.at());
         List<Route> routes = new ArrayList<>();
         routes.addAll(
@@ -160,7 +168,8 @@ public final class Api implements Handler {
         CourseMapper courses = new CourseMapper(parts.courses(), parts.views(), parts.usage(), folding);
         routes.addAll(new CourseResources(parts.courses(), history, courses, parts.audit()).routes());
         PublishedMapper published = new PublishedMapper(parts.publishing(), parts.catalogue());
-        routes.addAll(new PublishedResources(parts.publishing(), published, parts.people()).routes());
+        routes.addAll(
+                new PublishedResources(parts.publishing(), published, parts.people(), parts.users()::all).routes());
         routes.addAll(new NoticeResources(parts.notices(), parts.audit()).routes());
         routes.addAll(
                 new ServiceResources(parts.services(), parts.views(), parts.catalogue(), parts.audit(), eventStreams)

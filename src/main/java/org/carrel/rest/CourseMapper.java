@@ -7,8 +7,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.carrel.api.AttendanceInfo;
 import org.carrel.api.CourseInfo;
 import org.carrel.api.CourseInfo.FindingInfo;
@@ -89,19 +89,20 @@ record CourseMapper(Courses courses, Views views, UsageReports usage, SessionMap
                 attendance.sessions().stream()
                         .map(it -> sessions.fold(it, view, sessions.viewerOf(asked)))
                         .toList(),
-                attendance.broken().stream().map(it -> it.id().value()).toList(),
+                attendance.broken(sessions.pageErrors()).stream()
+                        .map(it -> it.id().value())
+                        .toList(),
                 attendance.waiting().stream().map(Owner::value).toList(),
                 attendance.absent().stream().map(Owner::value).toList(),
-                attendance.silent().stream().map(NodeName::value).sorted().toList());
+                attendance.silent().stream().map(NodeName::value).sorted().toList(),
+                asked.users().realNamesOf(Stream.concat(attendance.waiting().stream(), attendance.absent().stream())));
     }
 
     CourseOptions options(Principal who) throws InterruptedException {
         List<App> apps = courses.appsOf(who);
         if (apps.isEmpty()) return new CourseOptions(List.of(), List.of());
         Map<String, Long> used = usedBytes();
-        Map<String, Integer> members = new TreeMap<>();
-        for (Principal person : courses.people().get())
-            person.groups().forEach(group -> members.merge(group, 1, Integer::sum));
+        Map<String, Integer> members = Principal.groupSizes(courses.people().get());
         return new CourseOptions(
                 apps.stream()
                         .map(app -> new CourseApp(

@@ -50,6 +50,10 @@ final class HistoryResources {
                 .parameter("app", Type.TEXT, "return only sessions of this app")
                 .parameter("day", Type.TEXT, "return only sessions that ended on this date. Example: 2026-12-01")
                 .parameter(
+                        "failed",
+                        Type.YES_OR_NO,
+                        "return only sessions that had an error; the latest 5,000 sessions are searched")
+                .parameter(
                         "all",
                         Type.YES_OR_NO,
                         "include the sessions of all users. Administrators can always use this option. App"
@@ -65,13 +69,15 @@ final class HistoryResources {
 
     private Answer list(ApiCall apiCall) throws InterruptedException {
         AskedDay day = AskedDay.of(apiCall, zone);
-        History.Found found = history.find(new HistoryQuery(
+        HistoryQuery query = new HistoryQuery(
                 owner(apiCall),
                 apiCall.value("app", AppId::new),
                 Optional.empty(),
                 day.from(),
                 day.until(),
-                apiCall.number("most", USUAL, 1, HistoryQuery.MOST)));
+                apiCall.number("most", USUAL, 1, HistoryQuery.MOST));
+        History.Found found =
+                apiCall.flag("failed") ? history.search(query, mapper::hasFailed, query.most()) : history.find(query);
         View view = views.current();
         return ApiCall.json(
                 200,

@@ -61,7 +61,8 @@ final class PublishedMapper {
                 app.trusted(),
                 isHeldBack(app),
                 history.versions().stream().map(it -> version(app, it)).toList(),
-                history.deployments().stream().map(it -> deployment(app, it)).toList());
+                history.deployments().stream().map(it -> deployment(app, it)).toList(),
+                app.description());
     }
 
     static PublishedVersion version(PublishedApp app, AppVersion version) {

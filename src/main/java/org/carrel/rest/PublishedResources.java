@@ -10,11 +10,14 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.carrel.api.ApiWords;
+import org.carrel.api.GroupInfo;
 import org.carrel.api.Items;
 import org.carrel.api.PublishedDeployment;
 import org.carrel.api.PublishedDeploymentRequest;
+import org.carrel.api.PublishedDescriptionRequest;
 import org.carrel.api.PublishedInfo;
 import org.carrel.api.PublishedLog;
 import org.carrel.api.PublishedNamesRequest;
@@ -30,6 +33,7 @@ import org.carrel.domain.publish.Deployment;
 import org.carrel.domain.publish.Permissions;
 import org.carrel.domain.publish.PublishedApp;
 import org.carrel.domain.publish.VersionHistory;
+import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 import org.carrel.http.Answer;
 import org.carrel.port.PublishDesk;
@@ -52,6 +56,7 @@ final class PublishedResources {
     private final Publishing publishing;
     private final PublishedMapper mapper;
     private final Predicate<UserId> people;
+    private final Supplier<List<Principal>> allUsers;
 
     @FunctionalInterface
     private interface Refusable {
@@ -59,10 +64,15 @@ final class PublishedResources {
     }
 
     /// @param people whether somebody of that name may sign in
-    PublishedResources(Publishing publishing, PublishedMapper mapper, Predicate<UserId> people) {
+    PublishedResources(
+            Publishing publishing,
+            PublishedMapper mapper,
+            Predicate<UserId> people,
+            Supplier<List<Principal>> allUsers) {
         this.publishing = publishing;
         this.mapper = mapper;
         this.people = people;
+        this.allUsers = allUsers;
     }
 
     List<Route> routes() {
@@ -161,6 +171,22 @@ final class PublishedResources {
                         .takes(PublishedNamesRequest.class)
                         .answers(200, APP, "the updated app")
                         .by(refusing(this::rename)),
+                changing(Route.post(ONE + "/description", "describePublished", "Set the description on an app's tile"))
+                        .takes(PublishedDescriptionRequest.class)
+                        .answers(200, APP, "the updated app")
+                        .by(refusing(this::describe)),
+                changing(Route.delete(
+                                ONE + "/sessions/{id}",
+                                "stopPublishedSession",
+                                "Stop a user's session of a published app"))
+                        .answers(204, new Shape.Nothing(), "the session is stopping")
+                        .fails(503, "the session's node is not responding")
+                        .by(refusing(this::stopSession)),
+                Route.get(ONE + "/groups", "listAudienceGroups", "List the known groups that an app can be opened to")
+                        .to(AccessRule.USE_OR_PUBLISH)
+                        .answers(200, new Shape.ListOf(GroupInfo.class), "the groups, sorted by name")
+                        .fails(404, NONE)
+                        .by(refusing(this::groups)),
                 changing(Route.post(
                                 ONE + "/trust",
                                 "trustPublished",
@@ -200,6 +226,25 @@ final class PublishedResources {
     private Answer rename(ApiCall call) throws PublishRefusal, IOException, InterruptedException {
         PublishedNamesRequest names = call.body(PublishedNamesRequest.class);
         return answer(publishing.rename(asker(call), call.name("app"), text(names.name()), text(names.title())));
+    }
+
+    private Answer describe(ApiCall call) throws PublishRefusal, IOException, InterruptedException {
+        String description = text(call.body(PublishedDescriptionRequest.class).description());
+        return answer(publishing.describe(asker(call), call.name("app"), description.strip()));
+    }
+
+    private Answer stopSession(ApiCall call) throws PublishRefusal, InterruptedException {
+        publishing.stopSession(asker(call), call.name("app"), call.name("id"));
+        return Answer.empty(204);
+    }
+
+    private Answer groups(ApiCall call) throws PublishRefusal {
+        named(call); // refuses everyone but the app's owners and administrators
+        return ApiCall.json(
+                200,
+                new Items<>(Principal.groupSizes(allUsers.get()).entrySet().stream()
+                        .map(it -> new GroupInfo(it.getKey(), it.getValue()))
+                        .toList()));
     }
 
     private Answer delete(ApiCall call) throws PublishRefusal, InterruptedException {

@@ -13,6 +13,7 @@ import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.publish.LogReaders;
+import org.carrel.domain.publish.SessionVersion;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
@@ -22,7 +23,9 @@ import org.carrel.domain.session.Workload;
 import org.carrel.domain.user.Principal;
 import org.carrel.http.Request;
 import org.carrel.http.Request.Proof;
+import org.carrel.port.Accounts;
 import org.carrel.port.AppCatalog;
+import org.carrel.port.PageErrors;
 import org.carrel.port.Progress;
 import org.carrel.port.Sample;
 import org.carrel.port.View;
@@ -34,6 +37,8 @@ public final class SessionMapper {
     private final Function<KindId, ProxyRules> rules;
     private final PortalAddress local;
     private final AppCatalog catalogue;
+    private final Accounts accounts;
+    private final PageErrors pageErrors;
 
     /// To whom sessions are shown.
     /// @param portal how they reach it
@@ -44,7 +49,11 @@ public final class SessionMapper {
             Supplier<Addresses> addresses,
             Function<KindId, ProxyRules> rules,
             PortalAddress local,
-            AppCatalog catalogue) {
+            AppCatalog catalogue,
+            Accounts accounts,
+            PageErrors pageErrors) {
+        this.accounts = accounts;
+        this.pageErrors = pageErrors;
         this.catalogue = catalogue;
         this.addresses = addresses;
         this.rules = rules;
@@ -98,7 +107,24 @@ public final class SessionMapper {
                 session.chosen().isEmpty() ? null : session.chosen().options(),
                 session.gpus().isEmpty() ? null : session.gpus(),
                 session.state() instanceof SessionState.Ended ended ? ended.at() : null,
-                orNull(catalogue.logReaders(session).map(LogReaders::names)));
+                orNull(catalogue.logReaders(session).map(LogReaders::names)),
+                orNull(session.account().flatMap(accounts::realNameOf)),
+                orNull(catalogue.versionOf(session).flatMap(SessionVersion::number)),
+                hasFailed(session) ? Boolean.TRUE : null,
+                orNull(pageErrors
+                        .of(session.id())
+                        .map(error -> new SessionInfo.PageErrorInfo(
+                                error.last(), mayReadLog(session, viewer) ? error.message() : null))));
+    }
+
+    PageErrors pageErrors() {
+        return pageErrors;
+    }
+
+    /// Whether the session ended with an error, or one of its pages did.
+    boolean hasFailed(Session session) {
+        return endOf(session).filter(End::isFault).isPresent()
+                || pageErrors.of(session.id()).isPresent();
     }
 
     ProgressInfo fold(Progress progress, Session session, Viewer viewer) {
@@ -161,11 +187,11 @@ public final class SessionMapper {
     }
 
     private Optional<List<String>> lastLines(End end, Session session, Viewer viewer) {
-        boolean mayRead = catalogue
-                .logReaders(session)
-                .map(it -> it.include(viewer.who()))
-                .orElse(true);
-        return Optional.of(lastLines(end)).filter(lines -> mayRead && !lines.isEmpty());
+        return Optional.of(lastLines(end)).filter(lines -> !lines.isEmpty() && mayReadLog(session, viewer));
+    }
+
+    private boolean mayReadLog(Session session, Viewer viewer) {
+        return catalogue.logReaders(session).map(it -> it.include(viewer.who())).orElse(true);
     }
 
     private static List<String> lastLines(End end) {

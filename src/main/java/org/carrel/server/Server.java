@@ -19,6 +19,7 @@ import org.carrel.agent.Agent;
 import org.carrel.agent.AppSources;
 import org.carrel.agent.ChildKeeper;
 import org.carrel.agent.EndedLogs;
+import org.carrel.agent.PageErrorMonitor;
 import org.carrel.agent.SteadyClock;
 import org.carrel.api.ProgramVersion;
 import org.carrel.auth.Account;
@@ -111,6 +112,7 @@ import org.carrel.port.Starts;
 import org.carrel.port.Troubles;
 import org.carrel.port.UsageReports;
 import org.carrel.port.UserStatuses;
+import org.carrel.port.ViewFollower;
 import org.carrel.publish.OwnPublishDesk;
 import org.carrel.publish.PublishedAppStore;
 import org.carrel.rest.Api;
@@ -168,6 +170,7 @@ public final class Server implements AutoCloseable {
     /// with their files, and as courses want them
     private final AppCatalog offered;
     private final Agent agent;
+    private final PageErrorStore pageErrors;
     private final Metrics metrics;
     private final UsageLedger ledger;
     private final HomeSide homes;
@@ -311,6 +314,8 @@ public final class Server implements AutoCloseable {
                             settings.faces().shinyProxy() ? new SessionOutfit(users::groupsOf) : SessionExtras.NONE),
                     statuses));
             sources.spare(agent::directories);
+            pageErrors = new PageErrorStore(store);
+            open(new PageErrorMonitor(agent, pageErrors::report, time));
             metrics = open(new Metrics(agent));
             open(new SessionTally(agent, metrics, time));
             open(new SessionEntries(agent, audit, time));
@@ -522,6 +527,12 @@ public final class Server implements AutoCloseable {
         NodeMapper nodes = new NodeMapper(new NodeMapper.Own(
                 () -> InCluster.words(cluster.roles()), settings.node().labels(), () -> InCluster.startable(offered)));
         UsageReports usage = ledger.reports(ledgers);
+        FailedStarts failedStarts = new FailedStarts(time);
+        OverloadedNodes overloaded = new OverloadedNodes(time);
+        open(ViewFollower.atMostEverySecond("cluster-problems", cluster.views, view -> {
+            failedStarts.note(view.sessions().values());
+            overloaded.note(view);
+        }));
         return new Api(new Api.Parts(
                 starts,
                 cluster.sessions,
@@ -569,8 +580,11 @@ public final class Server implements AutoCloseable {
                                 homes.troubles(),
                                 backups.troubles(),
                                 new AbsentNodeTroubles(cluster.views),
+                                failedStarts,
+                                overloaded,
                                 new ClockTroubles(cluster.views, cluster.nodes, here::clock),
                                 () -> ofPools)),
+                pageErrors,
                 notices,
                 new Courses(
                         courses,

@@ -81,7 +81,7 @@ class UserCommandTest {
     @Test
     void users_are_added_listed_regrouped_and_removed() {
         assertThat(run("add", "ben", "--group", "stats,lab")).as(err.toString()).isZero();
-        assertThat(out.toString()).startsWith(server.url() + "/invitation?code=");
+        assertThat(out.toString()).startsWith("https://r.lab.example/invitation?code=");
         assertThat(run("list")).isZero();
         assertThat(out.toString())
                 .containsPattern("ben +invited +register +lab,stats")

@@ -5,14 +5,17 @@ import static org.carrel.support.CourseHouse.course;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.course.Course;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.HistoryQuery;
+import org.carrel.domain.session.PageError;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
@@ -69,7 +72,15 @@ class CourseAttendanceTest {
         had("s2", -100, 9000, FAULT);
         had("s3", 4000, 9000, FAULT);
         assertThat(attendance().absent()).extracting(Owner::value).containsExactly("s0", "s3");
-        assertThat(attendance().broken()).extracting(it -> it.owner().value()).containsExactly("s1");
+        assertThat(attendance().broken(_ -> Optional.empty()))
+                .extracting(it -> it.owner().value())
+                .containsExactly("s1");
+        Instant start = attendance().meeting().from();
+        assertThat(attendance().broken(_ -> Optional.of(new PageError(start, start, "boom", 1))))
+                .hasSize(2);
+        Instant before = start.minusSeconds(1);
+        assertThat(attendance().broken(_ -> Optional.of(new PageError(before, before, "boom", 1))))
+                .hasSize(1);
     }
 
     @Test

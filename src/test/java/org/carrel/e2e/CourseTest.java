@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.carrel.support.Await;
 import org.carrel.support.Chromium;
 import org.carrel.support.Needs;
 import org.junit.jupiter.api.AfterAll;
@@ -118,6 +119,11 @@ class CourseTest {
         assertThat(page.locator("dialog")).containsText("2 of 3 attended, 1 active now, 1 had an error.");
         assertThat(page.locator("dialog details")).containsText(Pattern.compile("s2, Broken.*no package xyz"));
         assertThat(page.locator("dialog")).containsText("Absent (58)");
+        Await.until(
+                "administrators see the failed start",
+                () -> carrel.get("admin", "/api/v1/troubles")
+                        .toString()
+                        .contains("the app broken failed to start once"));
         assertUsable();
         page.keyboard().press("Escape");
     }

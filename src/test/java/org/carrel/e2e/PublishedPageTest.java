@@ -38,7 +38,9 @@ class PublishedPageTest {
             if (Sys.getenv("KEY") == "wrong") stop("refused: KEY=", Sys.getenv("KEY"))
             data <- readLines(list.files(pattern = "txt$", recursive = TRUE))
             said <- paste(data, nchar(list.files(pattern = "txt$", recursive = TRUE), "bytes"), file.exists(".Renviron"))
-            shiny::shinyApp(shiny::p(id = "said", said, Sys.getenv("KEY")), function(input, output) {})
+            shiny::shinyApp(shiny::p(id = "said", said, Sys.getenv("KEY")), function(input, output) {
+              shiny::observeEvent(input$crash, stop("no such column"))
+            })
             """;
 
     /// Most steps wait for a start of R, to which the program itself gives a minute.
@@ -150,12 +152,19 @@ class PublishedPageTest {
     }
 
     private void share() throws IOException {
+        press(ada, "Edit details");
+        ada.locator("#app-description").fill("Sales by <i>region");
+        submit();
+        assertThat(ada.locator("main")).containsText("Sales by <i>region");
         press(ada, "Edit: Access");
         ada.locator("#audience-users").fill("Ben, zed");
         submit();
         assertThat(ada.locator("dialog .problem")).containsText("User not found: \"zed\"");
         assertUsable(ada, "audience");
         ada.locator("#audience-users").fill("Ben");
+        ada.locator("#audience-groups").fill("stast");
+        submit();
+        assertThat(ada.locator("dialog .problem")).containsText("No known user is in stast.");
         submit();
         assertThat(ada.locator("main"))
                 .containsText("An administrator must trust this app before other users can open it");
@@ -180,6 +189,7 @@ class PublishedPageTest {
     private void breakForVisitor() throws IOException {
         Page ben = signedIn("ben", "en");
         assertThat(ben.getByText("My usage")).isVisible();
+        assertThat(ben.locator("main")).containsText("Sales by <i>region");
         assertThat(ben.getByText("Published apps")).hasCount(0);
         console.refused(404, ada.url());
         assertThat(ben.navigate(ada.url()).status()).isEqualTo(404);
@@ -189,6 +199,7 @@ class PublishedPageTest {
         assertThat(ben.locator("main")).containsText("This link opens a preview");
         ben.navigate(carrel.portal() + "/app/q3-b-1");
         assertThat(ben.locator("#said")).hasText("one 134 FALSE sesame");
+        crashAndStopOutdated(ben);
 
         press(ada, "Replace: KEY");
         ada.locator("#secret-value").fill("wrong");
@@ -203,6 +214,19 @@ class PublishedPageTest {
         ada.locator("dialog .danger").press("Enter");
         assertThat(ada.locator(".secrets")).hasCount(0);
         assertThat(ada.locator(".troubles")).containsText("KEY=wrong");
+    }
+
+    private void crashAndStopOutdated(Page ben) throws IOException {
+        ben.waitForFunction("window.Shiny?.shinyapp?.isConnected()");
+        ben.evaluate("Shiny.setInputValue('crash', 1)");
+        press(ada, "Make live: Version 2");
+        assertThat(ada.locator(".troubles")).containsText("The page crashed.no such column");
+        assertThat(ada.locator(".use tbody")).containsText("ben · version 1Had an error");
+        assertUsable(ada, "crash");
+        ben.navigate(carrel.portal());
+        press(ada, "Stop outdated sessions");
+        ada.locator("dialog .danger").press("Enter");
+        assertThat(ada.locator(".use tbody")).not().containsText("ben");
     }
 
     private void delete() throws IOException {

@@ -70,7 +70,8 @@ class SessionHistoryTest {
                         Selection.parse("size=large"),
                         List.of(),
                         Optional.empty(),
-                        Optional.of("guid")));
+                        Optional.of("guid"),
+                        Optional.of("release-1")));
         views.publish(new View(++version, Map.copyOf(present), Map.of(), List.of()));
         return session;
     }

@@ -27,6 +27,7 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.sharing.Sharing;
 import org.carrel.http.Answer;
+import org.carrel.http.Header;
 import org.carrel.port.Admission.Hindrance;
 import org.carrel.port.Admission.Verdict;
 import org.carrel.support.FakeAgent;
@@ -291,7 +292,7 @@ class HandOverTest {
         assertThat(text(answer))
                 .contains("the process was killed (exit status 137), probably because it exceeded its memory limit")
                 .contains("Killed")
-                .contains("\"startUrl\":\"http://localhost:8080/app/faithful\"");
+                .contains("\"startUrl\":\"http://localhost:8080/app/faithful?carrel-restart=");
         Answer.Whole script = ada.send(at("/data").fetch());
         assertThat(script.status()).isEqualTo(410);
         assertThat(header(script, "Content-Type")).isEqualTo("application/problem+json");
@@ -383,5 +384,24 @@ class HandOverTest {
     private URI untilEnter(Visitor visitor) {
         URI portal = URI.create(header(visitor.send(at("/").navigation()), "Location"));
         return URI.create(header(visitor.send(Visitor.to(portal).navigation("cross-site")), "Location"));
+    }
+
+    @Test
+    void the_restart_button_on_a_sessions_origin_starts_only_that_app_for_that_user_without_asking() {
+        ada.visit("http://" + origin + "/");
+        house.agent.end(session.id(), new End.Stopped("ada"));
+        String link = text(ada.send(at("/").navigation()))
+                .replaceFirst("(?s).*\"startUrl\":\"http://localhost:8080([^\"]+).*", "$1");
+        Visitor ben = house.visitor();
+        ben.signIn("ben");
+        assertThat(text(ben.send(TestRequest.get(link).navigation("cross-site"))))
+                .contains("consent.js");
+        for (String changed : List.of(link + "&x=1", link.replace("?", "?x=1&"), link.replace("?", "/second?")))
+            assertThat(text(ada.send(TestRequest.get(changed).navigation("cross-site"))))
+                    .as(changed)
+                    .contains("consent.js");
+        Answer.Whole started = ada.send(TestRequest.get(link).navigation("cross-site"));
+        assertThat(started.status()).isEqualTo(302);
+        assertThat(started.headers()).extracting(Header::value).anyMatch(value -> value.matches("/wait/[a-z0-9]+"));
     }
 }

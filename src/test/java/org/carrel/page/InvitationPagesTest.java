@@ -98,7 +98,7 @@ class InvitationPagesTest {
     void the_page_of_users_is_for_administrators_and_the_account_for_its_owner() {
         Visitor ada = house.visitor();
         ada.signIn("ada");
-        assertThat(ada.visit("/people").status()).isEqualTo(404);
+        assertThat(ada.visit("/people").status()).isEqualTo(403);
         assertThat(text(ada.visit("/account"))).contains("\"password\":\"file\"");
         Visitor admin = house.visitor();
         admin.signIn("admin");

@@ -224,7 +224,7 @@ class JoinPagesTest {
         Visitor admin = house.visitor();
         admin.signIn("admin");
         String page = "/join?session=" + session.id();
-        assertThat(ben.visit(page).status()).isEqualTo(404);
+        assertThat(ben.visit(page).status()).isEqualTo(403);
         assertThat(join("session=" + session.id()).status()).isEqualTo(410);
         String csrf = csrf(text(admin.visit(page)));
         Answer.Whole asked = admin.send(TestRequest.post("/join")

@@ -40,11 +40,11 @@ class PageAccessTest {
     }
 
     @Test
-    void administration_pages_do_not_exist_for_other_users() throws Exception {
+    void administration_pages_are_refused_to_other_users() throws Exception {
         try (PageHouse house = new PageHouse(directory)) {
             Routes routes = pages(house, true);
             assertThat(routes.rows()).extracting(Routes.Row::pattern).contains("/admin", "/audit", "/pools", "/people");
-            AccessMatrix.check(house.pages::portal, routes, DENIAL.asPredicate().or(it -> it.startsWith("404 ")));
+            AccessMatrix.check(house.pages::portal, routes, DENIAL.asPredicate().or(it -> it.startsWith("403 ")));
         }
     }
 

@@ -253,9 +253,9 @@ class SignInPagesTest {
     @Test
     void only_administrators_see_that_there_is_a_page_for_them() {
         visitor.signIn("ada");
-        assertThat(visitor.visit("/admin").status()).isEqualTo(404);
-        assertThat(visitor.visit("/audit").status()).isEqualTo(404);
-        assertThat(visitor.visit("/pools").status()).isEqualTo(404);
+        assertThat(visitor.visit("/admin").status()).isEqualTo(403);
+        assertThat(visitor.visit("/audit").status()).isEqualTo(403);
+        assertThat(visitor.visit("/pools").status()).isEqualTo(403);
         Visitor other = house.visitor();
         other.signIn("admin");
         assertThat(other.visit("/admin").status()).isEqualTo(200);

@@ -33,6 +33,7 @@ import org.carrel.domain.publish.Deployment.State;
 import org.carrel.domain.publish.Digest;
 import org.carrel.domain.publish.Permissions;
 import org.carrel.domain.publish.PublishedApp;
+import org.carrel.domain.publish.SessionVersion;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
@@ -423,8 +424,30 @@ class PublishedAppsTest {
         Await.until("the deleted app's session stops", () -> !isReady(2, former));
     }
 
+    @Test
+    void after_a_rollback_only_the_apps_owners_can_stop_a_session_of_the_withdrawn_version() throws Exception {
+        Session first = publishAndStart(1, BEN, "tides");
+        int version =
+                at(1).find(BEN.who(), "tides").history().live().orElseThrow().id();
+        Session second = publishAndStart(2, BEN, "tides");
+        lab.replicate();
+        assertThat(lab.n(2).catalog.versionOf(first))
+                .contains(new SessionVersion(Optional.of(1), SessionVersion.Status.SUPERSEDED));
+        at(2).deploy(BEN, "tides", OptionalInt.of(version), true);
+        assertThat(lab.n(2).catalog.versionOf(second))
+                .contains(new SessionVersion(Optional.of(2), SessionVersion.Status.WITHDRAWN));
+
+        at(2).create(CLEO, "report", "");
+        for (String app : List.of("tides", "report"))
+            assertThatThrownBy(() -> at(2).stopSession(CLEO, app, second.id().value()))
+                    .isInstanceOf(PublishRefusal.class);
+        assertThat(isReady(2, second)).isTrue();
+        at(2).stopSession(BEN, "tides", second.id().value());
+        assertThat(isReady(2, second)).isFalse();
+    }
+
     private Session publishAndStart(int node, Asker owner, String name) throws Exception {
-        at(node).upload(owner, name, bundle("one"));
+        at(node).upload(owner, name, bundle("from node " + node));
         Deployment deployment = at(node).deploy(owner, name, OptionalInt.empty(), true);
         Await.until(
                 "it is live",

@@ -58,7 +58,8 @@ class PlaceWordsTest {
             Selection.NONE,
             List.of(),
             Optional.empty(),
-            Optional.of("guid"));
+            Optional.of("guid"),
+            Optional.of("release-1"));
 
     private static final List<Limit> LIMITS = List.of(
             new Limit(new LimitScope.OfUser(KEY.owner()), 2),

@@ -32,6 +32,7 @@ import org.carrel.domain.publish.PublishingRules;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.session.HistoryQuery;
+import org.carrel.domain.session.PageError;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.usage.Drawn;
@@ -80,6 +81,7 @@ import org.carrel.support.TestRequest;
 
 /// The API over a node in memory, with small fakes of what signing in gives.
 public final class ApiHouse implements TokenDesk, Passwords, ConfirmationDesk, CsrfCheck, Identities {
+    final Map<SessionId, PageError> pageErrors = new ConcurrentHashMap<>();
     static final String CSRF = "right-token";
     static final String CONFIRMED = "just-confirmed";
 
@@ -168,6 +170,7 @@ public final class ApiHouse implements TokenDesk, Passwords, ConfirmationDesk, C
                 agent.users.statuses,
                 audited::add,
                 () -> troubles,
+                session -> Optional.ofNullable(pageErrors.get(session)),
                 notices,
                 courses.courses,
                 published,

@@ -17,6 +17,7 @@ import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.http.Answer.Event;
+import org.carrel.port.Accounts;
 import org.carrel.port.OtherNode;
 import org.carrel.port.SessionTable;
 import org.carrel.port.UserStatuses;
@@ -41,7 +42,9 @@ class PortalChangesTest {
                 return ProxyRules.PLAIN;
             },
             PORTAL,
-            new FakeAgent(0));
+            new FakeAgent(0),
+            Accounts.BY_NAME,
+            _ -> Optional.empty());
     private final NodeEvents nodes = new NodeEvents(new NodeMapper(new NodeMapper.Own(Set::of, Map.of(), () -> {
         ownNodeFolded.incrementAndGet();
         return Set.of();

@@ -14,6 +14,7 @@ import org.carrel.domain.publish.PublishedApp;
 import org.carrel.domain.publish.Variables;
 import org.carrel.domain.publish.VersionHistory;
 import org.carrel.domain.session.End;
+import org.carrel.domain.session.PageError;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
@@ -94,6 +95,7 @@ class PublishedLogsTest {
                 app.publisher(),
                 app.created(),
                 app.names(),
+                app.description(),
                 app.permissions(),
                 app.authors(),
                 false,
@@ -101,5 +103,15 @@ class PublishedLogsTest {
                 VersionHistory.NONE,
                 true);
         assertThat(LogReaders.of(deleted, own).names()).isEmpty();
+    }
+
+    @Test
+    void a_page_error_counts_as_a_failure_and_its_message_has_the_readers_of_the_log() throws Exception {
+        String failures = ApiWords.HISTORY + "?all=true&failed=true";
+        house.agent.end(id, new End.Stopped("ben"));
+        assertThat(read(failures, "root", "admin")).doesNotContain(id.value());
+        house.pageErrors.put(id, new PageError(FakeAgent.NOW, FakeAgent.NOW, SECRET, 1));
+        assertThat(read(failures, "root", "admin")).contains("\"failed\":true", SECRET);
+        assertThat(read(failures, "ben")).contains("pageError").doesNotContain(SECRET);
     }
 }

@@ -68,7 +68,9 @@ class UserResourcesTest {
     @Test
     void a_user_is_added_regrouped_shut_out_let_in_and_removed() throws Exception {
         JsonNode made = change(TestRequest.post(ApiWords.USERS).json("{\"user\":\"ben\",\"groups\":[\"stats\"]}"));
-        assertThat(made.path("link").asText()).startsWith("http://localhost:8080/invitation?code=");
+        assertThat(made.path("link").asText())
+                .as("not the loopback address of the request")
+                .startsWith("https://r.lab.example/invitation?code=");
         assertThat(made.at("/user/state").asText()).isEqualTo("invited");
         String ben = ApiWords.USERS + "/ben";
         assertThat(change(TestRequest.post(ben + "/groups").json("{\"add\":[\"lab\"],\"remove\":[\"stats\"]}"))

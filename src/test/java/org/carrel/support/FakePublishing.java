@@ -127,6 +127,14 @@ public class FakePublishing implements Publishing {
     }
 
     @Override
+    public PublishedApp describe(Asker asker, String which, String description) {
+        return keep(record.described(description, WRITER));
+    }
+
+    @Override
+    public void stopSession(Asker asker, String which, String session) {}
+
+    @Override
     public PublishedApp setVariables(Asker asker, String which, Map<String, Optional<SecretValue>> changes) {
         return keep(record.setting(changes, FakeAgent.NOW, WRITER));
     }

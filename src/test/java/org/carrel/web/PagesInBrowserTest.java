@@ -521,6 +521,18 @@ class PagesInBrowserTest {
     }
 
     @Test
+    void the_bar_reports_a_withdrawn_version_and_covers_the_page_while_its_server_is_down() throws IOException {
+        page.addInitScript(BAR_HEARD);
+        page.navigate(portal.url(SESSION));
+        await(() -> portal.listeners(SESSION + ".carrel/events") > 0);
+        tell(portal, portal.samples.beside("silent", null));
+        assertNoBarriersInBar(".veil [data-act=anew]");
+        tell(portal, portal.samples.beside("ready", null).replaceFirst("\\{", "{\"version\":\"withdrawn\","));
+        assertThat(page.locator(".line")).containsText("This version was withdrawn");
+        assertThat(page.evaluate("document.body.inert")).isEqualTo(false);
+    }
+
+    @Test
     void the_bars_card_for_who_was_sent_away_breaks_no_rule_of_accessibility() throws IOException {
         page.addInitScript(BAR_HEARD);
         page.navigate(portal.url(SESSION));
@@ -959,7 +971,7 @@ class PagesInBrowserTest {
     void who_used_what_is_seen_day_by_day_and_for_each_user() {
         open("/usage");
         assertThat(page.locator(".bars g")).hasCount(21);
-        assertThat(page.locator(".bars title").last()).containsText("Active 1 h, Idle 30 min");
+        assertThat(page.locator(".bars title").last()).containsText("Active 1 h, Idle 0.5 h");
         assertThat(page.locator("tbody tr")).hasCount(3);
         assertThat(page.locator("tbody th").first()).hasText("ada");
         assertThat(page.locator(".sums")).containsText("sessions started, with an average wait of 9 s");

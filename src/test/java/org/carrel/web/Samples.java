@@ -129,6 +129,10 @@ final class Samples {
                 null,
                 null,
                 null,
+                null,
+                null,
+                null,
+                null,
                 null);
     }
 
@@ -177,6 +181,10 @@ final class Samples {
                 ready ? now.plus(Duration.ofMinutes(minutesLeft)) : null,
                 null,
                 state.equals("reserved") ? 0 : null,
+                null,
+                null,
+                null,
+                null,
                 null,
                 null,
                 null,
@@ -319,6 +327,10 @@ final class Samples {
                 null,
                 null,
                 now.minus(Duration.ofHours(4)),
+                null,
+                null,
+                null,
+                true,
                 null);
     }
 

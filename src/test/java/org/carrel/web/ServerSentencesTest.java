@@ -78,9 +78,19 @@ class ServerSentencesTest {
         List<String> unknown = LITERAL.matcher(HEADING.matcher(source).replaceAll(""))
                 .results()
                 .map(it -> it.group(1))
-                .filter(it -> it.strip().split(" ").length >= 3 && !ELSEWHERE.contains(it) && !isKnown(it))
+                .filter(it -> it.strip().split(" ").length >= 3
+                        && !ELSEWHERE.contains(it)
+                        && !isKnown(it)
+                        && !isTextOfNotice(it))
                 .toList();
         assertThat(unknown).as("in no key of messages/en.said.json").isEmpty();
+    }
+
+    /// Some kinds of notice always have the same text, which pages look up by the kind.
+    private boolean isTextOfNotice(String text) {
+        return words.keySet().stream()
+                .anyMatch(key ->
+                        key.matches("notice\\..+\\.text") && words.get(key).equals(text));
     }
 
     /// What a semicolon divides is said apart.

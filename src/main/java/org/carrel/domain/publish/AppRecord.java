@@ -96,6 +96,7 @@ public record AppRecord(
                 accounts.nameOf(publisher).orElseGet(publisher::firstName),
                 created,
                 labels.names(),
+                labels.description().value(),
                 permissions,
                 authors,
                 trusted.inForce(),
@@ -106,6 +107,11 @@ public record AppRecord(
 
     public AppRecord named(AppNames names, String by) {
         return with(labels.set(names, changes.revisionOf(LABELS), by), by);
+    }
+
+    /// The change is not counted, because the versions that need `changes` have no descriptions.
+    public AppRecord described(String description, String by) {
+        return with(labels.described(description, by), rights, trusted, variables, changes);
     }
 
     public AppRecord at(AppAddress address, String by) {

@@ -19,6 +19,7 @@ public record PublishedApp(
         UserId publisher,
         Instant created,
         AppNames names,
+        String description,
         Permissions permissions,
         Set<UserId> authors,
         boolean trusted,

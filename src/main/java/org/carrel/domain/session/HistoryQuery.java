@@ -43,6 +43,11 @@ public record HistoryQuery(
         return new HistoryQuery(Optional.empty(), Optional.empty(), Optional.of(session), Instant.EPOCH, LATEST, 1);
     }
 
+    /// A full page of the same query.
+    public HistoryQuery pageBefore(Instant end) {
+        return new HistoryQuery(owner, app, session, from, end, begunBefore, MOST);
+    }
+
     public boolean wants(Session past) {
         return past.state() instanceof Ended(var _, var at)
                 && !at.isBefore(from)

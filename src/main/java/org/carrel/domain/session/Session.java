@@ -24,6 +24,7 @@ import org.carrel.domain.user.Owner;
 /// @param account the owner's account; empty if the owner is not a user, or an earlier version started the session
 /// @param publishedApp the GUID, if the app is a published one. Its address can pass to another app, but its
 ///                     GUID cannot.
+/// @param release the published app's release that the session runs; empty if an earlier version started the session
 public record Session(
         SessionId id,
         SessionKey key,
@@ -36,7 +37,8 @@ public record Session(
         Selection chosen,
         List<String> gpus,
         Optional<AccountId> account,
-        Optional<String> publishedApp) {
+        Optional<String> publishedApp,
+        Optional<String> release) {
     public Session {
         gpus = List.copyOf(gpus);
     }
@@ -53,7 +55,20 @@ public record Session(
             Sharing sharing,
             Selection chosen,
             List<String> gpus) {
-        this(id, key, kind, demand, node, since, state, sharing, chosen, gpus, Optional.empty(), Optional.empty());
+        this(
+                id,
+                key,
+                kind,
+                demand,
+                node,
+                since,
+                state,
+                sharing,
+                chosen,
+                gpus,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /// Its owner's alone, of an app without choices, and without GPUs.
@@ -79,30 +94,47 @@ public record Session(
     /// A warm one that gets its user.
     public Session claimed(SessionKey by, Instant at, SessionState.Starting next) {
         return new Session(
-                id, by, kind, demand, node, at, next, Sharing.NONE, chosen, gpus, Optional.empty(), publishedApp);
+                id,
+                by,
+                kind,
+                demand,
+                node,
+                at,
+                next,
+                Sharing.NONE,
+                chosen,
+                gpus,
+                Optional.empty(),
+                publishedApp,
+                release);
     }
 
     public Session in(SessionState next) {
-        return new Session(id, key, kind, demand, node, since, next, sharing, chosen, gpus, account, publishedApp);
+        return new Session(
+                id, key, kind, demand, node, since, next, sharing, chosen, gpus, account, publishedApp, release);
     }
 
     public Session shared(Sharing next) {
-        return new Session(id, key, kind, demand, node, since, state, next, chosen, gpus, account, publishedApp);
+        return new Session(
+                id, key, kind, demand, node, since, state, next, chosen, gpus, account, publishedApp, release);
     }
 
     public Session with(List<String> others) {
-        return new Session(id, key, kind, demand, node, since, state, sharing, chosen, others, account, publishedApp);
+        return new Session(
+                id, key, kind, demand, node, since, state, sharing, chosen, others, account, publishedApp, release);
     }
 
     /// Records the owner's account, unless the session already has one.
     public Session boundTo(Optional<AccountId> owner) {
         if (account.isPresent() || owner.isEmpty()) return this;
-        return new Session(id, key, kind, demand, node, since, state, sharing, chosen, gpus, owner, publishedApp);
+        return new Session(
+                id, key, kind, demand, node, since, state, sharing, chosen, gpus, owner, publishedApp, release);
     }
 
     /// Records which published app the session runs, if any.
     public Session of(App app) {
         Optional<String> guid = app.launching().published().map(Published::guid);
-        return new Session(id, key, kind, demand, node, since, state, sharing, chosen, gpus, account, guid);
+        Optional<String> name = app.launching().published().map(Published::release);
+        return new Session(id, key, kind, demand, node, since, state, sharing, chosen, gpus, account, guid, name);
     }
 }

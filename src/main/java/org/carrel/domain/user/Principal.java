@@ -1,6 +1,9 @@
 package org.carrel.domain.user;
 
+import java.util.Collection;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /// Who is asking, as proved by a cookie, a token or a password.
 /// @param groups names of groups, for the audience of apps; at most 64
@@ -23,5 +26,12 @@ public record Principal(Owner user, Set<String> groups, Set<Scope> scopes) {
 
     public boolean isAdmin() {
         return may(Scope.ADMIN);
+    }
+
+    /// How many of these users are in each group, sorted by group name.
+    public static Map<String, Integer> groupSizes(Collection<Principal> users) {
+        Map<String, Integer> sizes = new TreeMap<>();
+        for (Principal user : users) user.groups().forEach(group -> sizes.merge(group, 1, Integer::sum));
+        return sizes;
     }
 }

@@ -1,0 +1,26 @@
+package org.carrel.domain.session;
+
+import static org.carrel.domain.Require.require;
+
+import java.time.Instant;
+import java.util.Comparator;
+
+/// The errors that ended pages of a session while its process kept running. The component names are a storage format.
+/// @param first   when the first error was noticed
+/// @param last    when the latest error was noticed
+/// @param message of the latest error; it comes from the session's log, and has the same readers
+/// @param mark    identifies the latest error's log line, so that reading the log again does not report it twice
+public record PageError(Instant first, Instant last, String message, int mark) {
+    public static final int MAX_MESSAGE_LENGTH = 300;
+    private static final Comparator<PageError> BY_TIME =
+            Comparator.comparing(PageError::last).thenComparing(PageError::mark).thenComparing(PageError::message);
+
+    public PageError {
+        require(message.length() <= MAX_MESSAGE_LENGTH, "the message of a page error is too long");
+    }
+
+    public PageError merged(PageError other) {
+        PageError later = BY_TIME.compare(this, other) >= 0 ? this : other;
+        return new PageError(first.isBefore(other.first) ? first : other.first, later.last, later.message, later.mark);
+    }
+}

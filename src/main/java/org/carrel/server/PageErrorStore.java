@@ -1,0 +1,41 @@
+package org.carrel.server;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import org.carrel.domain.session.PageError;
+import org.carrel.domain.session.SessionId;
+import org.carrel.port.PageErrors;
+import org.carrel.store.NodeGroup;
+import org.carrel.store.RecordType;
+import org.carrel.store.ReplicatedMap;
+import org.carrel.store.ReplicatedStore;
+
+/// Page errors in the replicated store: every node writes those of its sessions, and gateways read all (docs/adr/0064).
+final class PageErrorStore implements PageErrors {
+    private static final int MAX_SESSIONS = 50_000;
+    private static final Duration KEPT = Duration.ofDays(32);
+    /// By session ID.
+    private static final RecordType<PageError> TYPE = RecordType.of(
+                    "page-errors", PageError.class, PageError::merged, MAX_SESSIONS)
+            .writtenBy(NodeGroup.ALL_NODES)
+            .keptUntil(error -> error.last().plus(KEPT))
+            .validIf((id, _) -> SessionId.isWellFormed(id));
+
+    private final ReplicatedMap<PageError> errors;
+
+    PageErrorStore(ReplicatedStore store) throws IOException {
+        errors = store.map(TYPE);
+    }
+
+    @Override
+    public Optional<PageError> of(SessionId session) {
+        return errors.get(session.value());
+    }
+
+    void report(SessionId session, PageError error) throws IOException {
+        errors.enforce(
+                session.value(),
+                known -> known.filter(it -> it.mark() == error.mark()).orElse(error));
+    }
+}
