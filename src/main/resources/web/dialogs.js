@@ -5,11 +5,14 @@ import { t } from "./words.js";
 
 const AGAIN_MS = 3000;
 const MOST_REASON = 200; // characters
-const styles = h("link", { rel: "stylesheet", href: new URL("dialogs.css", import.meta.url).href });
-await new Promise((settle) => {
-  styles.onload = styles.onerror = settle;
-  document.head.append(styles);
-});
+await Promise.all(["fields.css", "dialogs.css"].filter((file) => !document.querySelector(`link[href$="/${file}"]`)).map(loadStyles));
+
+/** @param {string} file */
+function loadStyles(file) {
+  return new Promise((settle) => {
+    document.head.append(h("link", { rel: "stylesheet", href: new URL(file, import.meta.url).href, onload: settle, onerror: settle }));
+  });
+}
 
 /**
  * Opens a modal dialog; Esc and `close` end it, and the browser gives the focus back. A click beside the dialog closes
