@@ -16,7 +16,7 @@ import site
 import socket
 import sys
 from pathlib import Path
-from typing import Any
+from typing import Any, Callable
 
 KIND, SOCKET, PREFIX = sys.argv[1:]
 ENTRY = os.environ["CARREL_ENTRY"]
@@ -29,7 +29,9 @@ def module_name() -> str:
 
 
 def load() -> Any:
-    return find_app(vars(importlib.import_module(module_name())))
+    module = importlib.import_module(module_name())
+    # Shiny Express creates its app only when the attribute is requested.
+    return find_app(lambda name: getattr(module, name, None))
 
 
 def run_as_main() -> dict[str, Any]:
@@ -37,10 +39,10 @@ def run_as_main() -> dict[str, Any]:
     return runpy.run_module(module_name(), run_name="__main__", alter_sys=True)
 
 
-def find_app(variables: dict[str, Any]) -> Any:
+def find_app(look_up: Callable[[str], Any]) -> Any:
     name, _, attribute = ENTRY.partition(":")
     for candidate in [attribute] if attribute else OBJECTS + FACTORIES:
-        found = variables.get(candidate)
+        found = look_up(candidate)
         if found is not None:
             return found() if candidate in FACTORIES else found
     sys.exit(f"Error: {name} has no object named {attribute or 'app'}; set the entrypoint to module:object")
@@ -109,7 +111,7 @@ def dash() -> None:
     if not apps and ":" not in ENTRY and not any(name in variables for name in FACTORIES):
         Dash.run = Dash.run_server = serve
         variables = run_as_main()
-    serve(find_app({"app": apps[-1] if apps else None, **variables}))
+    serve(find_app({"app": apps[-1] if apps else None, **variables}.get))
 
 
 def flask() -> None:
@@ -151,7 +153,7 @@ def gradio():
     # The real method would listen on a port. Its arguments include the app's password and theme.
     gradio.Blocks.launch = launch
     is_package = os.path.isdir(module_name().replace(".", "/")) and not os.path.isfile(script())
-    launch(load() if is_package else find_app(run_as_main()))
+    launch(load() if is_package else find_app(run_as_main().get))
 
 
 def marimo() -> None:
