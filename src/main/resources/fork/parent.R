@@ -22,13 +22,12 @@ parent <- function(directory, requests, ready) {
   calls <- c_library()
   begun <- environ("self")
   before <- held()
+  options(carrel.before.run = function() refuse("app.R calls runApp() instead of ending with shinyApp()"))
   app <- load_app(directory)
+  options(carrel.before.run = NULL)
   for (generation in 1:2) gc() # what is old isn't touched by a child's small collections, so it stays shared
   why <- more(before, held())
-  if (length(why) > 0) {
-    message("carrel fork: ", paste(why, collapse = ", "))
-    quit(save = "no", status = REFUSED)
-  }
+  if (length(why) > 0) refuse(why)
   jit <- compiler::enableJIT(-1L)
   # a child that finds this one closed makes one of its own, where it may leave what it wants and remove it when it ends
   Sys.chmod(tempdir(), "0500")
@@ -44,6 +43,11 @@ parent <- function(directory, requests, ready) {
       child(words[[1]], app, begun, calls, jit)
     }
   }
+}
+
+refuse <- function(reasons) {
+  message("carrel fork: ", paste(reasons, collapse = ", "))
+  quit(save = "no", status = REFUSED)
 }
 
 # R reads a function of a package when it is first used. Those that every start uses are read here once; all of shiny would
@@ -144,7 +148,7 @@ child <- function(asker, app, begun, calls, jit) {
     suppressWarnings(rm(".Random.seed", envir = globalenv()))
     globals <- asNamespace("shiny")$.globals
     if (is.environment(globals)) globals$ownSeed <- NULL
-    app <- compiled_later(app, jit)
+    app <- in_working_copy(compiled_later(app, jit))
     tell(asker, "pid", Sys.getpid())
     reg.finalizer(environment(), function(...) tell(asker, "status", 0), onexit = TRUE) # it was left by quit()
     shiny::runApp(app, port = structure(Sys.getenv("CARREL_SOCKET"), mask = strtoi(Sys.getenv("CARREL_UMASK"), 8L)),
@@ -153,6 +157,17 @@ child <- function(asker, app, begun, calls, jit) {
   }, interrupt = function(e) NULL, error = function(e) message("Error: ", conditionMessage(e)))
   try(tell(asker, "status", status), silent = TRUE)
   parallel:::mcexit(status)
+}
+
+# The parent has loaded the app from its original directory.
+in_working_copy <- function(app) {
+  start <- app$onStart
+  copy <- Sys.getenv("CARREL_WORKING_COPY")
+  if (nzchar(copy)) app$onStart <- function() {
+    if (!is.null(start)) start()
+    setwd(copy)
+  }
+  app
 }
 
 # A forked R compiles nothing. That makes its start quick and keeps pages shared, and is wrong for an app that computes: so

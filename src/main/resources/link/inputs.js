@@ -1,88 +1,116 @@
-// What somebody set in a Shiny app is there again when its page is loaded anew: after a reload, or from the portal. This
-// browser keeps it for the session's address, whose other pages can't read it, and puts it back when Shiny has begun.
+// Restores a Shiny page's inputs when the page is reloaded or reopened from the portal. The browser stores the values
+// for the session's address. An input gets either exactly its stored value or the value that the app gives it.
 (() => {
   "use strict";
   const KEY = "carrel.inputs";
-  const MOST = 64 * 1024; // characters, of all inputs together
-  const NEVER = new Set(["shiny.action", "shiny.password", "shiny.file"]);
-  // a link with a query of its own asks for another state
+  const MAX_CHARACTERS = 64 * 1024; // of all inputs together
+  // A list that depends on other inputs is refilled several times. But an app that insists on its own value must win.
+  const MAX_RESTORES = 5;
+  const bindings = /** @type {any} */ (window).carrelBindings;
+  // A link with another query string asks for another state.
   const page = location.pathname + location.search;
-  const kept = read();
-  const done = new Set();
-  let begun = false;
-  /** what was changed last; at first all that is put back */
-  let suspects = Object.keys(kept);
-  let touched = false;
-  for (const name of ["pointerdown", "keydown", "input"]) addEventListener(name, ({ isTrusted }) => (touched ||= isTrusted), true);
+  /** @type {Map<string, unknown>} */
+  const stored = new Map(Object.entries(opensBookmark() ? {} : read()));
+  /** @type {Map<string, number>} the inputs that are still being restored, and how often each one has been set */
+  const pending = new Map([...stored.keys()].map((id) => [id, 0]));
+  /** the inputs that changed last */
+  let suspects = [...stored.keys()];
+  let isActive = false;
+  let isEdited = false;
+
+  function opensBookmark() {
+    const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
+    return /[?&]_(inputs|values|state_id)_/.test(location.search) && navigation?.type !== "reload";
+  }
 
   function read() {
     try {
       const all = JSON.parse(localStorage.getItem(KEY) ?? "null");
-      return all && all.page === page ? all.inputs : {};
+      return all?.page === page ? all.inputs : {};
     } catch {
       return {};
     }
   }
 
   function write() {
-    const text = JSON.stringify({ page, inputs: kept });
+    const text = JSON.stringify({ page, inputs: Object.fromEntries(stored) });
     try {
-      if (text.length <= MOST) localStorage.setItem(KEY, text);
-      else localStorage.removeItem(KEY);
+      localStorage.removeItem(KEY);
+      if (text.length <= MAX_CHARACTERS) localStorage.setItem(KEY, text);
     } catch {
-      // this browser keeps nothing: the page begins as its app has it
+      // Without storage, the page starts with the app's defaults.
     }
+  }
+
+  /** @param {string} id */
+  function restorable(id) {
+    const input = bindings.find(id);
+    return input && !bindings.isButton(input) && !input.element.matches("[type=password], [type=file]") && !input.name.endsWith(":shiny.password") ? input : undefined;
+  }
+
+  /** @param {string} id */
+  async function restore(id) {
+    const input = restorable(id);
+    const count = pending.get(id);
+    if (!isActive || !input || count === undefined) return;
+    const isUnchanged = bindings.has(input, stored.get(id));
+    const result = isUnchanged ? "set" : await bindings.set(input, stored.get(id));
+    if (result === "damaged") {
+      // Only a new page has the app's default again.
+      forget([id]);
+      /** @type {any} */ (window).Shiny.shinyapp.$socket?.close();
+      location.reload();
+    } else if (result === "set") {
+      if (isEdited || count >= MAX_RESTORES) pending.delete(id);
+      else pending.set(id, isUnchanged ? Math.max(count, 1) : count + 1);
+    }
+  }
+
+  /** @param {string[]} ids */
+  function forget(ids) {
+    isActive = false;
+    for (const id of ids) stored.delete(id);
+    write();
   }
 
   /**
-   * By the way in which the app's server would change it.
-   * @param {Element} element
-   * @param {any} binding of Shiny's
+   * From now on, the server's updates are responses to the user, and must not be undone.
+   * @param {string} id
    */
-  function restore(element, binding) {
-    // somebody else's session is shown as it is there (mirror.js)
-    if (["view", "work"].includes(document.documentElement.dataset.carrelRole ?? "")) return;
-    const id = binding.getId(element);
-    if (!(id in kept) || done.has(id) || NEVER.has(binding.getType(element))) return;
-    done.add(id); // what the app shows anew later is its own
-    const value = kept[id];
-    if (JSON.stringify(binding.getValue(element)) === JSON.stringify(value)) return;
-    const isSpan = element.classList.contains("shiny-date-range-input");
-    try {
-      binding.receiveMessage(element, { value: isSpan ? { start: value[0], end: value[1] } : value });
-    } catch (error) {
-      console.warn(`carrel: could not restore the value of the input ${id}`, error);
+  function edited(id) {
+    isEdited = true;
+    suspects = [id];
+    for (const [other, count] of pending) if (other === id || count > 0) pending.delete(other);
+  }
+
+  /** @param {any} event */
+  function changed(event) {
+    const { name: id, value, priority } = event;
+    if (!isActive || event.isDefaultPrevented() || id.startsWith(".")) return;
+    if (pending.has(id) && JSON.stringify(value) === JSON.stringify(stored.get(id))) return;
+    if (bindings.find(id) ? !bindings.isSetByServer(id) : bindings.lastAction() > 0) edited(id);
+    if (pending.has(id)) setTimeout(restore, 0, id);
+    else if (isEdited && priority !== "event" && restorable(id)) {
+      stored.set(id, value);
+      write();
     }
   }
 
-  function install() {
-    const { Shiny, jQuery: $ } = /** @type {any} */ (window);
-    if (!Shiny || !$) return;
-    $(document).on("shiny:sessioninitialized", () => {
-      begun = true;
-      $(".shiny-bound-input").each((/** @type {number} */ _, /** @type {Element} */ element) => restore(element, $(element).data("shiny-input-binding")));
-    });
-    $(document).on("shiny:bound", (/** @type {any} */ { target, binding, bindingType }) => {
-      if (begun && bindingType === "input") restore(target, binding);
-    });
-    $(document).on("shiny:inputchanged", (/** @type {any} */ { name, value, el, inputType }) => {
-      // what somebody who was let in has set comes without its element (mirror.js)
-      if (!begun || !(el || document.getElementById(name)?.matches(".shiny-bound-input:not([type=password])"))) return;
-      if (touched) suspects = [name];
-      if (NEVER.has(inputType)) return;
-      kept[name] = value;
+  bindings.onServerChange(restore);
+  bindings.withShiny((/** @type {any} */ events) => {
+    events.on("shiny:sessioninitialized", () => {
+      isActive = true;
+      // A page that joins a running Shiny session shows that session's values (mirror.js).
+      if ("carrelFollows" in document.documentElement.dataset) pending.clear();
       write();
+      for (const id of pending.keys()) restore(id);
     });
-  }
-
-  // what was set may be what broke the app, and would break it after each reload
-  document.addEventListener("carrel:link", (/** @type {any} */ { detail: { state, reason } }) => {
-    if (state !== "gone" || !/^(error:|the app) /.test(reason)) return;
-    begun = false;
-    for (const name of suspects) delete kept[name];
-    write();
+    events.on("shiny:inputchanged", changed);
   });
+  document.addEventListener("carrel:remote-input", (/** @type {any} */ { detail: id }) => edited(id));
 
-  if ("Shiny" in window) install();
-  else document.addEventListener("DOMContentLoaded", install);
+  // The last change may have crashed the app, and would crash it again after each reload.
+  document.addEventListener("carrel:link", (/** @type {any} */ { detail: { state, reason } }) => {
+    if (state === "gone" && /^(error:|the app) /.test(reason)) forget(suspects);
+  });
 })();

@@ -6,6 +6,9 @@
 MARK <- "?carrel-link=1" # the query of a page's dial; the gateway knows it too
 SCRIPT <- "/carrel-link.js"
 SHOWS_PAGES <- "/carrel-mirror" # asked by the agent: viewers are held to looking here
+NOT_FOUND <- paste0("This app has no page at this address.\n\n",
+  "If your link contains the parameter `to`, Carrel has used its value as a path inside the app.\n",
+  "To pass `to` to the app instead, add `whole-query: true` to the app's carrel.yaml, or add `&carrel-to=` to the link.\n")
 UPLOADS_KEPT <- 256
 MOST_ERROR <- 500 # characters of an error's message
 
@@ -46,7 +49,7 @@ manager_of <- function(shiny) {
 }
 
 put_in_front <- function(manager, script, window, keep) {
-  links <- new_links(window, keep, serve = manager$wsHandlers$invoke, log = log_line)
+  links <- new_links(window, keep, serve = manager$wsHandlers$invoke, log = log_line, has_seats = nzchar(Sys.getenv("CARREL_LINK_SEATS")))
   said <- FALSE
   manager$addWSHandler(key = "carrel-link", function(ws) {
     # what serve hands on comes by here again
@@ -69,6 +72,7 @@ put_in_front <- function(manager, script, window, keep) {
   manager$addHandler(key = "carrel-link", function(req) {
     if (!is.environment(req) || isTRUE(req$CARREL_LINK)) return(NULL)
     if (!is.character(req$PATH_INFO) || !is.character(req$REQUEST_METHOD)) return(NULL)
+    note_download(links, req)
     own <- own_answer(req, script)
     if (is.null(own)) apps_answer(req, manager, uploads, script) else own
   })
@@ -90,8 +94,14 @@ response <- function(...) asNamespace("shiny")$httpResponse(...)
 
 reads <- function(req) req$REQUEST_METHOD %in% c("GET", "HEAD")
 
-# tables ask for their rows by POST
-only_looks <- function(req) reads(req) || grepl("^/session/[0-9a-f]+/dataobj/", req$PATH_INFO)
+is_download <- function(req) grepl("^/session/[^/]+/download/", req$PATH_INFO)
+
+note_download <- function(links, req) if (is_download(req) && role_of(req) != "view") work_requested(links)
+
+# A download runs the app's code in the owner's Shiny session. Tables fetch their rows with POST.
+only_looks <- function(req) {
+  if (grepl("/session/[0-9a-f]+/", req$PATH_INFO)) grepl("^/session/[0-9a-f]+/(dataobj|file)/", req$PATH_INFO) else reads(req)
+}
 
 # @return NULL where nothing is added to it: then Shiny asks its own handlers
 apps_answer <- function(req, manager, uploads, script) {
@@ -100,7 +110,13 @@ apps_answer <- function(req, manager, uploads, script) {
     return(if (req$REQUEST_METHOD == "POST") once(uploads, req, function() pass_on(req, manager)))
   if (!reads(req)) return(NULL)
   answer <- pass_on(req, manager)
-  if (identical(path, "/favicon.ico")) or_our_icon(answer) else linked(answer, script_tag(path, script))
+  if (identical(path, "/favicon.ico")) or_our_icon(answer) else linked(or_not_found(answer, req), script_tag(path, script))
+}
+
+# The portal turns the parameter `to` of a link into a path, which surprises apps that use this parameter themselves.
+or_not_found <- function(answer, req) {
+  if (!is.null(answer) || !isTRUE(grepl("text/html", req$HTTP_ACCEPT, fixed = TRUE))) return(answer)
+  response(404L, "text/plain; charset=UTF-8", NOT_FOUND)
 }
 
 pass_on <- function(req, manager) {

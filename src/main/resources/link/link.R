@@ -17,7 +17,8 @@ FLIGHT <- 8 # times what is kept may be under way to a connected page, then it i
 # @param keep   bytes kept for a page
 # @param serve  gives a socket to Shiny
 # @param log    takes one line
-new_links <- function(window, keep, serve, log) {
+# @param has_seats whether several users share this R process
+new_links <- function(window, keep, serve, log, has_seats = FALSE) {
   links <- new.env(parent = emptyenv())
   links$open <- new.env(parent = emptyenv())
   links$window <- window
@@ -25,7 +26,9 @@ new_links <- function(window, keep, serve, log) {
   links$serve <- serve
   links$log <- log
   links$refusals <- 0
-  links$shared <- FALSE # whether somebody else than the session's user has a page open
+  links$has_seats <- has_seats
+  links$busy <- FALSE # see link-busy.R
+  links$requested <- 0
   links
 }
 
@@ -47,7 +50,6 @@ heard <- function(links, at, binary, message) {
   bytes <- if (is.character(message)) charToRaw(message) else message
   letter <- if (length(bytes) > 0) as.integer(bytes[1]) else 0L
   if (letter == 0x6d && !is.null(at$link)) return(heard_message(links, at, binary, bytes)) # m
-  if (letter == 0x73 && !is.null(at$link)) return(told(links, at, bytes)) # s
   text <- control_text(bytes)
   if (is.null(text)) return(refuse(links, at, "invalid frame"))
   if (letter == 0x68 && is.null(at$link)) return(hello(links, at, strsplit(text, " ", fixed = TRUE)[[1]])) # h
@@ -118,30 +120,14 @@ begin <- function(links, at) {
   link$unsaid <- link$unsaid_bytes <- 0 # received since the last acknowledgement
   link$over <- FALSE
   link$cancel_window <- function() NULL # in which a page that is away may come back
-  link$on_message <- link$on_close <- list()
+  link$request <- at$ws$request
   link$role <- role_of(at$ws$request)
   link$reads_errors <- link$role == "owner" && !is.null(at$ws$request$HTTP_X_CARREL_USER) # visitors have no name
-  link$began <- link$role != "view" # whether Shiny hears of this page
   at$link <- link
   assign(link$id, link, links$open)
   at$ws$send(paste("h", VERSION, "new", link$id, link$key, digits(links$window)))
-  served <- try(links$serve(socket(links, link, at$ws$request)))
-  if (inherits(served, "try-error")) return(end(links, link, "the app failed while opening the page"))
-  pages_changed(links, link)
+  page_opened(links, link)
   invisible()
-}
-
-# What Shiny takes for the page's WebSocket: the same names as httpuv's.
-socket <- function(links, link, request) {
-  socket <- new.env(parent = emptyenv())
-  socket$request <- request
-  socket$onMessage <- function(func) link$on_message <- c(link$on_message, func)
-  socket$onClose <- function(func) link$on_close <- c(link$on_close, func)
-  socket$send <- function(message) give(links, link, message)
-  socket$close <- function(code = 1000L, reason = "")
-    end(links, link, failure(link, unhandled_error(), "the app closed the session"))
-  class(socket) <- "carrel_link_socket"
-  socket
 }
 
 # To the page. While it is away, what can't be kept ends the link; while it is there, that is only let go, and a cut
@@ -214,17 +200,7 @@ heard_message <- function(links, at, binary, bytes) {
   }
   payload <- if (space < length(bytes)) bytes[(space + 1):length(bytes)] else raw(0)
   if (!binary) payload <- tryCatch(rawToChar(payload), error = function(e) payload) # a zero byte: Shiny refuses it
-  if (link$role == "view" && is.null(payload <- only_own(links, link, payload))) return(invisible())
-  deliver(links, link, binary, payload)
-}
-
-deliver <- function(links, link, binary, payload) {
-  for (func in link$on_message) {
-    done <- try(func(binary, payload))
-    # as httpuv does: a session whose handler failed is ended
-    if (inherits(done, "try-error"))
-      return(end(links, link, failure(link, attr(done, "condition"), "the app failed while handling a message")))
-  }
+  from_page(links, link, binary, payload)
   invisible()
 }
 
@@ -239,11 +215,11 @@ lost <- function(links, at) {
   # it never proved that it has the key, so it can't come back
   if (link$received == 0) return(end(links, link, "the page disconnected before it sent its first message"))
   link$cut_since <- Sys.time()
-  pages_changed(links)
   link$cancel_window <- later::later(function() {
     if (is.null(link$at))
       end(links, link, paste("the page did not reconnect within", digits(links$window), "s"))
   }, links$window)
+  connection_changed(links, link)
   invisible()
 }
 
@@ -272,14 +248,14 @@ resume <- function(links, at, id, key, received) {
   at$ws$send(paste("h", VERSION, "resumed", digits(link$received)))
   again <- if (link$sent > received) digits(seq(received + 1, link$sent)) else character()
   for (number in again) at$ws$send(get(number, link$kept, inherits = FALSE))
-  pages_changed(links, link)
+  connection_changed(links, link)
   links$log(sprintf("page %s reconnected%s, %d messages sent again", id,
     if (is.null(old)) sprintf(" after %.1f s", as.numeric(Sys.time() - link$cut_since, units = "secs")) else "",
     length(again)))
   invisible()
 }
 
-# For good. Shiny hears of it in a turn of its own, as it does from httpuv.
+# The page cannot reconnect after this.
 end <- function(links, link, why, quiet = FALSE) {
   if (link$over) return(invisible())
   link$over <- TRUE
@@ -293,14 +269,8 @@ end <- function(links, link, why, quiet = FALSE) {
     try(at$ws$close(), silent = TRUE)
   }
   link$kept <- link$sizes <- NULL
-  pages_changed(links)
-  link$on_message <- list()
   if (!quiet) links$log(paste0("page ", link$id, " ended: ", why))
-  later::later(function() {
-    for (func in link$on_close)
-      tryCatch(func(), error = function(e) links$log(paste("the app failed while closing the page:", conditionMessage(e))))
-    link$on_close <- list()
-  })
+  page_ended(links, link)
   invisible()
 }
 

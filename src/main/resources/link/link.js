@@ -39,12 +39,6 @@
       if (this.readyState === WebSocket.CONNECTING) throw new DOMException("still connecting", "InvalidStateError");
       if (this.readyState !== WebSocket.OPEN) return;
       this.link.give(data);
-      this.dispatchEvent(new MessageEvent("said", { data }));
-    }
-
-    /** To the other pages of this session; what is said while the connection is cut is told by R's question after it. */
-    tell(inputs) {
-      if (this.link.carrier) this.link.carrier.send(`s${inputs}`);
     }
 
     close() {
@@ -280,8 +274,6 @@
         case "a":
         case "p":
           return this.acknowledged(Number(head.slice(1)));
-        case "s":
-          return this.socket.dispatchEvent(new MessageEvent("mirror", { data: data.slice(1) }));
         case "b":
           return this.end("gone", data.slice(1));
         default: // a refusal, or something that can't be

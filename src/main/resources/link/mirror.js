@@ -1,148 +1,145 @@
-// Shows the pages of a session to each other while its user has let others in (link-mirror.R): what a person changes in
-// one page is set in the others by Shiny's own input bindings. In the page of somebody who may only look nothing can be
-// changed; that holds in R, and is said here.
+// Lets several pages show one Shiny session (link-rooms.R). All pages run the same scripts and receive the same
+// messages, so only the leading page reports what changes automatically. The other pages report what a person does.
 (() => {
   "use strict";
-  const TOUCH_MS = 3000; // after a person's hand; what pages change by themselves would go to and fro for ever
-  const MOST = 1000; // inputs that are awaited
-  const PAGES_OWN = /^\.clientdata_(?!url_)/; // as in link-mirror.R
-  const HANDS = ["pointerdown", "pointerup", "keydown", "input", "change"];
+  const ACTION_MS = 3000; // an input that changes this soon after a person's action was changed by that person
+  const SETTLE_MS = 500; // for the leading page to report a change that all pages have made
   const CHANGES = ["pointerdown", "mousedown", "click", "dblclick", "keydown", "beforeinput", "dragstart", "drop", "paste"];
+  // Shiny computes only the outputs that the leading page shows, so tabs are shared even if they are not inputs.
+  const TABS = ".clientdata_carrel_tabs";
+  const TAB_LINKS = "[data-toggle=tab], [data-bs-toggle=tab]";
 
-  const page = /** @type {any} */ (window); // with Shiny's and jQuery's names
+  const page = /** @type {any} */ (window);
+  const bindings = page.carrelBindings;
+  /** @type {Map<string, unknown>} the Shiny session's values by input ID */
+  const values = new Map();
+  /** @type {Set<string>} the inputs whose present value came from another page */
+  const remote = new Set();
+  /** @type {Set<string>} the inputs with an unsent change by a person */
+  const edited = new Set();
+  /** @type {Map<string, number>} the number of the message in which this page last sent each input */
+  const sentIn = new Map();
+  let state = { role: "owner", leads: true, shared: false, waits: false };
+  let lastScript = 0;
 
-  /** @type {Map<string, string>} by name and type, as Shiny writes them: what R was told last, as JSON */
-  const told = new Map();
-  /** @type {Map<string, any>} what others told of inputs that aren't on this page yet */
-  const awaited = new Map();
-  /** @type {any} of link.js */
-  let socket;
-  let role = "alone";
-  let touched = 0;
-  let owes = false; // R asked before there was anything to tell
+  const idOf = (/** @type {string} */ name) => name.split(":")[0];
 
-  document.addEventListener("carrel:socket", (/** @type {any} */ { detail }) => {
-    socket = detail;
-    told.clear();
-    socket.addEventListener("said", (/** @type {MessageEvent} */ { data }) => typeof data === "string" && said(data));
-    socket.addEventListener("mirror", (/** @type {MessageEvent} */ { data }) => hear(data));
-  });
-  for (const name of HANDS) addEventListener(name, ({ isTrusted }) => isTrusted && (touched = Date.now()), true);
-  for (const name of CHANGES) addEventListener(name, (event) => role === "view" && keep(event), true);
-
-  /**
-   * This page said something to Shiny.
-   * @param {string} text
-   */
-  function said(text) {
-    const { method, data } = read(text);
-    if (method !== "init" && method !== "update") return;
-    /** @type {Record<string, any>} */
-    const news = {};
-    for (const [name, value] of Object.entries(data ?? {})) {
-      if (PAGES_OWN.test(name) || /** @type {any} */ (element(name))?.type === "password") continue;
-      const json = JSON.stringify(value);
-      if (told.get(name) === json) continue;
-      told.set(name, json);
-      news[name] = value;
-    }
-    if (owes && method === "init") tellAll();
-    else if (role !== "alone" && role !== "view" && method === "update" && Date.now() - touched < TOUCH_MS && Object.keys(news).length)
-      socket.tell(JSON.stringify(news));
-  }
-
-  /** @param {string} words */
-  function hear(words) {
-    const space = `${words} `.indexOf(" ");
-    const rest = words.slice(space + 1);
-    switch (words.slice(0, space)) {
-      case "role":
-        role = rest;
-        document.documentElement.dataset.carrelRole = role;
-        break;
-      case "tell":
-        tellAll();
-        break;
-      case "set":
-        for (const [name, value] of Object.entries(read(rest))) set(name, value);
-        break;
-    }
-  }
-
-  function tellAll() {
-    owes = told.size === 0;
-    if (!owes) socket.tell(`{${[...told].map(([name, json]) => `${JSON.stringify(name)}:${json}`)}}`);
-  }
-
-  /**
-   * @param {string} json
-   * @returns {any}
-   */
-  function read(json) {
-    try {
-      return JSON.parse(json) ?? {};
-    } catch {
-      return {};
-    }
-  }
-
-  /** @param {string} name */
-  function element(name) {
-    return document.getElementById(name.split(":")[0]);
-  }
-
-  /**
-   * As if it had been changed here.
-   * @param {string} name
-   * @param {any} value
-   */
-  function set(name, value) {
-    if (name.startsWith(".")) return;
-    told.set(name, JSON.stringify(value));
-    const input = element(name);
-    const binding = input && page.jQuery(input).data("shiny-input-binding");
-    if (binding) put(binding, input, value);
-    else if (awaited.size < MOST) awaited.set(name, value);
-    (page.Shiny.setInputValue ?? page.Shiny.onInputChange)(name, value);
-  }
-
-  /**
-   * Some bindings take another value than they give.
-   * @param {any} binding
-   * @param {HTMLElement} input
-   * @param {any} value
-   */
-  function put(binding, input, value) {
-    const kind = input.classList;
-    const time = /** @type {Record<string, (time: any) => number>} */ ({ date: Date.parse, datetime: (seconds) => seconds * 1000 })[input.dataset.dataType ?? ""];
-    try {
-      if (kind.contains("shiny-date-range-input")) binding.setValue(input, { start: value[0], end: value[1] });
-      else if (kind.contains("js-range-slider") && time) binding.setValue(input, Array.isArray(value) ? value.map(time) : time(value));
-      else binding.setValue(input, value);
-    } catch {
-      // a binding that can't be set: Shiny is told all the same
-    }
-  }
-
-  /** An input that appears takes over what the others have. */
-  document.addEventListener("DOMContentLoaded", () =>
-    page.jQuery?.(document).on("shiny:bound", (/** @type {any} */ { target }) => {
-      for (const [name, value] of awaited) {
-        if (element(name) !== target) continue;
-        awaited.delete(name);
-        setTimeout(set, 0, name, value); // after its own first value
+  document.addEventListener("carrel:socket", (/** @type {any} */ { detail: socket }) => {
+    const send = socket.send.bind(socket);
+    sentIn.clear();
+    socket.send = (/** @type {unknown} */ message) => {
+      const isUpdate = typeof message === "string" && message.startsWith('{"method":"update",');
+      if (!isUpdate || (!state.shared && remote.size === 0)) return send(message);
+      const changes = Object.entries(JSON.parse(message).data).filter(([name, value]) => shouldSend(idOf(name), value));
+      for (const [name, value] of changes) {
+        values.set(idOf(name), value);
+        remote.delete(idOf(name));
+        sentIn.set(idOf(name), socket.link.sent + 1);
       }
-    }),
-  );
+      const method = state.leads && edited.size === 0 ? "update" : "edit";
+      edited.clear();
+      return changes.length > 0 && send(JSON.stringify({ method, data: Object.fromEntries(changes) }));
+    };
+  });
 
   /**
-   * Whoever may only look still scrolls, copies, follows links and uses the bar.
+   * @param {string} id
+   * @param {unknown} value
+   */
+  function shouldSend(id, value) {
+    if (remote.has(id) && JSON.stringify(value) === JSON.stringify(values.get(id))) return false;
+    if (state.leads || edited.has(id)) return true;
+    showLater(id);
+    return false;
+  }
+
+  /** @param {string} id */
+  function isPersonsChange(id) {
+    if (state.role === "view" || (id.startsWith(".clientdata_") && id !== TABS)) return false;
+    if (performance.now() - bindings.lastAction() > ACTION_MS || bindings.isSetByServer(id)) return false;
+    const input = bindings.find(id);
+    // A script from the server, such as shinyjs::click(), presses the button on every page.
+    return (input && !bindings.isButton(input)) || bindings.lastAction() >= lastScript;
+  }
+
+  /** @param {typeof state} next */
+  function setState(next) {
+    const takesOver = next.leads && !state.leads;
+    state = next;
+    document.documentElement.dataset.carrelRole = state.shared ? state.role : "alone";
+    document.documentElement.toggleAttribute("data-carrel-follows", !state.leads);
+    document.documentElement.toggleAttribute("data-carrel-waits", Boolean(state.waits));
+    document.dispatchEvent(new CustomEvent("carrel:role"));
+    if (state.leads) reportTabs();
+    if (!takesOver) return;
+    const { shinyapp } = page.Shiny;
+    shinyapp.sendInput(Object.fromEntries(Object.entries(shinyapp.$inputValues).filter(([name]) => /^\.clientdata_(output_|pixelratio)/.test(name))));
+  }
+
+  /** @param {{ inputs: string, received: number }} message `received` counts this page's messages that R had by then */
+  function receive({ inputs, received }) {
+    for (const [name, value] of Object.entries(JSON.parse(inputs))) {
+      const id = idOf(name);
+      // If two changes cross, the one that reaches R last is valid.
+      if ((sentIn.get(id) ?? 0) > received) continue;
+      values.set(id, value);
+      page.Shiny.shinyapp.$inputValues[name] = value; // for conditional panels
+      page.Shiny.forgetLastInputValue(id);
+      document.dispatchEvent(new CustomEvent("carrel:remote-input", { detail: id }));
+      show(id);
+    }
+  }
+
+  /** @param {string} id */
+  function show(id) {
+    const input = bindings.find(id);
+    const value = values.get(id);
+    if (id === TABS && Array.isArray(value)) {
+      remote.add(id);
+      for (const index of value) page.jQuery(TAB_LINKS).eq(index).tab?.("show");
+    } else if (input?.name.endsWith(":shiny.action")) {
+      input.binding.setValue(input.element, value); // sets the counter without a click
+    } else if (input && !bindings.isButton(input) && input.element.type !== "file") {
+      remote.add(id);
+      if (!bindings.has(input, value)) bindings.set(input, value);
+    }
+  }
+
+  /** @param {string} id */
+  function showLater(id) {
+    const isBeingEdited = () => isPersonsChange(id) || (state.role !== "view" && bindings.find(id)?.element.matches(":focus"));
+    if (!state.leads) setTimeout(() => !state.leads && values.has(id) && !isBeingEdited() && show(id), SETTLE_MS);
+  }
+
+  function reportTabs() {
+    const active = [...document.querySelectorAll(TAB_LINKS)].flatMap((link, index) => (link.matches(".active, li.active > a") ? [index] : []));
+    if (state.shared && active.length > 0) page.Shiny.setInputValue(TABS, active);
+  }
+
+  for (const name of CHANGES) addEventListener(name, (event) => state.role === "view" && block(event), true);
+  bindings.onServerChange((/** @type {string} */ id, /** @type {boolean} */ isSearchResult) => (isSearchResult && remote.has(id) ? show(id) : showLater(id)));
+  bindings.withShiny((/** @type {any} */ events) => {
+    events.on("shiny:message", (/** @type {any} */ { message: { carrel, custom } }) => {
+      if (custom) lastScript = performance.now();
+      if (carrel?.inputs) receive(carrel);
+      else if (carrel) setState(carrel);
+    });
+    events.on("shiny:inputchanged", (/** @type {any} */ event) => {
+      if (state.shared && !event.isDefaultPrevented() && isPersonsChange(event.name)) edited.add(event.name);
+    });
+    events.on("shown.bs.tab", reportTabs);
+    // Plots have the size that the leading page asked for.
+    page.jQuery("<style>").text("[data-carrel-follows] .shiny-plot-output img { max-width: 100%; height: auto }").appendTo("head");
+  });
+
+  /**
+   * View-only guests can still scroll, copy, follow links and use the toolbar.
    * @param {any} event
    */
-  function keep(event) {
+  function block(event) {
     const { target, type, key } = event;
     if (!event.isTrusted || !(target instanceof Element) || target.localName === "carrel-bar") return;
-    const link = target.closest("a[href]");
+    const link = target.closest("a[href]:not(.shiny-download-link)");
     if (link && !link.getAttribute("href")?.startsWith("#")) return;
     const widget = target.closest("input, select, textarea, button, label, a, [contenteditable], [tabindex], .shiny-bound-input");
     if (!widget || (type === "keydown" && (key === "Tab" || event.ctrlKey || event.metaKey))) return;

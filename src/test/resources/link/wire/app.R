@@ -25,7 +25,16 @@ server <- function(input, output, session) {
   session$onSessionEnded(function() message("SESSION ENDED ", number))
   tell("page", number)
   observeEvent(input$say, tell("said", input$say))
-  observeEvent(input$screen, tell("screen", session$clientData$pixelratio, session$clientData$output_plot_width))
+  output$shown <- renderText(input$show)
+  outputOptions(output, "shown", suspendWhenHidden = FALSE)
+  observeEvent(input$promise, promises::promise(function(resolve, reject) {
+    pending <<- function() resolve(NULL)
+    tell("promised")
+  }))
+  observeEvent(input$await, {
+    tell("waiting")
+    while (!file.exists(input$await)) Sys.sleep(0.05)
+  })
   observeEvent(input$burst, for (i in seq_len(input$burst)) tell("tick", i))
   observeEvent(input$fat, for (i in seq_len(input$fat)) tell("fat", strrep("x", 1024)))
   observeEvent(input$later, {

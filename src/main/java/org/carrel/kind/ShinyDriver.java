@@ -91,7 +91,8 @@ public final class ShinyDriver implements KindDriver {
         environment.put("CARREL_UMASK", "007");
         environment.putAll(ShinyLink.environment(app, site));
         Map<String, String> files = new TreeMap<>(app.resumeWindow().isPresent() ? ShinyLink.FILES : Map.of());
-        boolean document = isDocument(app);
+        ShinyHosting.addTo(environment, files, app, site);
+boolean document = isDocument(app);
         if (document) {
             environment.put("CARREL_DOCUMENT", site.baseDirectory() + "/" + DOCUMENT);
             files.putAll(DOCUMENT_FILES);
@@ -103,7 +104,7 @@ public final class ShinyDriver implements KindDriver {
                         "--no-restore",
                         "--no-echo",
                         "-e",
-                        ShinyLink.LOAD,
+                        ShinyLink.LOAD, "-e", ShinyHosting.LOAD,
                         "-e",
                         document ? RUN_DOCUMENT : RUN),
                 environment,
@@ -177,8 +178,7 @@ public final class ShinyDriver implements KindDriver {
     }
 
     @Override
-    public boolean isWorking(Served served) {
-        return false;
+    public boolean isWorking(Served served) { return ShinyLink.isBusy(served.endpoint());
     }
 
     @Override

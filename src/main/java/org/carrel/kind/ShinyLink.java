@@ -1,11 +1,15 @@
 package org.carrel.kind;
 
-import java.util.HashMap;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.carrel.domain.app.App;
 import org.carrel.domain.kind.ProxyRules.Marked;
+import org.carrel.domain.machine.Endpoint;
 import org.carrel.kind.KindDriver.Site;
 
 /// How the two ends of a link come into a Shiny session, so that its pages survive a cut of their connection
@@ -27,21 +31,28 @@ final class ShinyLink {
     /// Whatever fails in it is said in the session's log, and the app starts.
     static final String LOAD = """
             local(tryCatch({ d <- Sys.getenv("CARREL_LINK"); if (nzchar(d)) { e <- new.env(parent = baseenv()); \
-            for (f in c("link.R", "link-mirror.R", "link-shiny.R")) sys.source(file.path(d, f), e); \
+            sys.source(file.path(d, "link.R"), e); \
             e$hook(d, as.numeric(Sys.getenv("CARREL_LINK_WINDOW")), as.numeric(Sys.getenv("CARREL_LINK_KEEP"))) } }, \
             error = function(e) message("carrel link: pages of this app cannot reconnect after a lost connection: ", \
             conditionMessage(e))))""";
 
     private ShinyLink() {}
 
-    /// R gives its pages one script.
-    private static Map<String, String> files() {
-        Map<String, String> files =
-                new HashMap<>(OwnFiles.read("/link/", List.of("link.R", "link-mirror.R", "link-shiny.R")));
-        Map<String, String> scripts = OwnFiles.read("/link/", List.of("inputs.js", "link.js", "mirror.js"));
-        files.put("link.js", String.join("", new TreeMap<>(scripts).values()));
-        return Map.copyOf(files);
-    }
+    /// A session can have only a few startup files, so each end of the link is one file.
+private static Map<String, String> files() {
+return Map.of("link.R", joined("link.R", "link-rooms.R", "link-replay.R", "link-busy.R", "link-shiny.R"),
+"link.js", joined("bindings.js", "bookmarks.js", "inputs.js", "link.js", "mirror.js"));
+}
+
+private static String joined(String... names) {
+Map<String, String> texts = OwnFiles.read("/link/", List.of(names));
+return Stream.of(names).map(texts::get).collect(Collectors.joining());
+}
+
+/// Whether R is working for its user; see `link-busy.R`.
+static boolean isBusy(Endpoint endpoint) {
+return endpoint instanceof Endpoint.Unix(var socket) && Files.exists(Path.of(socket + ".busy"), LinkOption.NOFOLLOW_LINKS);
+}
 
     /// Without a window nothing is loaded.
     static Map<String, String> environment(App app, Site site) {
@@ -49,7 +60,8 @@ final class ShinyLink {
                 .map(window -> Map.of(
                         "CARREL_LINK", site.baseDirectory(),
                         "CARREL_LINK_WINDOW", Long.toString(window.toSeconds()),
-                        "CARREL_LINK_KEEP", Long.toString(KEPT_BYTES)))
+                        "CARREL_LINK_SEATS", app.launching().seats() > 1 ? "true" : "",
+"CARREL_LINK_KEEP", Long.toString(KEPT_BYTES)))
                 .orElse(Map.of());
     }
 }

@@ -41,10 +41,10 @@ class ShinyDriverTest extends KindContract {
         var linked =
                 driver().plan(app.withResumeWindow(Optional.of(java.time.Duration.ofSeconds(90))), site(endpoint()));
         assertThat(linked.environment()).containsEntry("CARREL_LINK_WINDOW", "90");
-        assertThat(linked.files()).containsOnlyKeys("link.R", "link-mirror.R", "link-shiny.R", "link.js");
+        assertThat(linked.files()).containsOnlyKeys("link.R", "link.js", "hosting.R");
         var plain = driver().plan(app.withResumeWindow(Optional.empty()), site(endpoint()));
         assertThat(plain.environment()).doesNotContainKey("CARREL_LINK");
-        assertThat(plain.files()).isEmpty();
+        assertThat(plain.files()).containsOnlyKeys("hosting.R");
     }
 
     @Test

@@ -1,0 +1,2 @@
+source("renv/activate.R")
+options(greeting = "from the profile")

@@ -1,0 +1,4 @@
+default:
+  db: test
+rsconnect:
+  db: production
