@@ -10,12 +10,14 @@
 
   /** @type {Map<string, any>} the bound elements by input ID */
   const elements = new Map();
-  /** @type {Set<string>} the inputs that the server has created or updated since the user's last action */
+  /** @type {Set<string>} the inputs that the server or this script has set since the user's last action */
   const setByServer = new Set();
   /** @type {((id: string, isSearchResult: boolean) => void)[]} */
   const listeners = [];
   /** @type {Promise<unknown>} */
   let queue = Promise.resolve();
+  /** @type {Map<string, string>} the accidental values of damaged inputs, which a binding may report after a delay */
+  const damaged = new Map();
   let onTrial = "";
   let lastAction = -Infinity;
 
@@ -113,8 +115,13 @@
     if (element.selectize && !offers(element.selectize, value)) return "refused";
     const previous = binding.getValue(element);
     onTrial = id;
+    setByServer.add(id);
     try {
-      if (!(await write(input, value))) return (await write(input, previous)) ? "refused" : "damaged";
+      if (!(await write(input, value))) {
+        if (await write(input, previous)) return "refused";
+        damaged.set(id, JSON.stringify(binding.getValue(element)));
+        return "damaged";
+      }
       page.jQuery(element).trigger("change");
     } finally {
       onTrial = "";
@@ -168,7 +175,9 @@
       if (bindingType === "input" && elements.get(binding.getId(target)) === target) elements.delete(binding.getId(target));
     });
     events.on("shiny:inputchanged", (/** @type {any} */ event) => {
-      if (event.name === onTrial) event.preventDefault();
+      const isAccidental = damaged.has(event.name) && damaged.get(event.name) === JSON.stringify(event.value);
+      if (event.name === onTrial || isAccidental) event.preventDefault();
+      else damaged.delete(event.name);
     });
   });
 

@@ -13,6 +13,8 @@
   const stored = new Map(Object.entries(opensBookmark() ? {} : read()));
   /** @type {Map<string, number>} the inputs that are still being restored, and how often each one has been set */
   const pending = new Map([...stored.keys()].map((id) => [id, 0]));
+  /** @type {Map<string, string>} the last value that each pending input has reported */
+  const reported = new Map();
   /** the inputs that changed last */
   let suspects = [...stored.keys()];
   let isActive = false;
@@ -58,7 +60,6 @@
     if (result === "damaged") {
       // Only a new page has the app's default again.
       forget([id]);
-      /** @type {any} */ (window).Shiny.shinyapp.$socket?.close();
       location.reload();
     } else if (result === "set") {
       if (isEdited || count >= MAX_RESTORES) pending.delete(id);
@@ -89,8 +90,11 @@
     if (!isActive || event.isDefaultPrevented() || id.startsWith(".")) return;
     if (pending.has(id) && JSON.stringify(value) === JSON.stringify(stored.get(id))) return;
     if (bindings.find(id) ? !bindings.isSetByServer(id) : bindings.lastAction() > 0) edited(id);
-    if (pending.has(id)) setTimeout(restore, 0, id);
-    else if (isEdited && priority !== "event" && restorable(id)) {
+    if (pending.has(id)) {
+      // A refused attempt can make the binding report its unchanged value again.
+      if (reported.get(id) !== JSON.stringify(value)) setTimeout(restore, 0, id);
+      reported.set(id, JSON.stringify(value));
+    } else if (isEdited && priority !== "event" && restorable(id)) {
       stored.set(id, value);
       write();
     }

@@ -52,6 +52,7 @@
     host.toggleAttribute("data-raised", !!labConfig);
     render();
     document.addEventListener("carrel:link", linkChanged);
+    document.addEventListener("carrel:role", () => render());
     document.addEventListener("carrel:only-looks", () => tell(t("only-looks")));
     const { carrelLink, carrelReason } = document.documentElement.dataset;
     if (carrelLink === "cut") lose("safe");
@@ -336,6 +337,7 @@
     if (keptFrom) return t("kept");
     if (near()) return t(state.stopsAnyway ? "last" : "soon", { left: clock(left()) });
     if (editsApart() && (state.role || state.sharing?.participants.some((each) => each.here))) return t("apart");
+    if ("carrelWaits" in document.documentElement.dataset) return t("owner-away");
     if (state.role) return state.role === "view" ? t("looks") : t("works");
     if (outdated()) return outdated() === "withdrawn" ? t("withdrawn") : t("superseded");
     return "";

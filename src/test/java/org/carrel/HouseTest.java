@@ -68,7 +68,8 @@ class HouseTest {
             Map.entry("notify", Set.of("outbound", "config", "domain", "api", "port")),
             Map.entry("notice", Set.of("store", "file", "domain", "api", "port")),
             Map.entry("course", Set.of("store", "file", "domain", "api", "port")),
-            Map.entry("publish", Set.of("bundle", "store", "file", "domain", "api", "http", "port", "launch")),
+            Map.entry(
+                    "publish", Set.of("bundle", "store", "file", "domain", "api", "http", "port", "launch", "config")),
             Map.entry("mail", Set.of("outbound", "api", "file", "domain", "config")),
             Map.entry("backup", Set.of("file", "domain", "age", "api", "port")),
             Map.entry("bundle", Set.of("api")),

@@ -250,6 +250,10 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         return sessionSharing.change(id, by, change);
     }
 
+    public WrittenFileStore writtenFiles() {
+        return WrittenFileStore.of(agentParts.settings());
+    }
+
     @Override
     public List<String> log(SessionId id, int lines) {
         if (current().session(id).isEmpty()) return List.of();

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -40,6 +41,7 @@ public final class EndedLogs implements AutoCloseable {
     private static final Duration SHIP_PATIENCE = Duration.ofSeconds(30);
 
     private final Lines lines;
+    private final Consumer<Instant> onExpiry;
     private final Plan plan;
     private final InstantSource time;
     /// those of the last view that are done with
@@ -63,8 +65,11 @@ public final class EndedLogs implements AutoCloseable {
         }
     }
 
-    public EndedLogs(Views views, Lines lines, Plan plan, InstantSource time) throws IOException {
+    /// @param onExpiry deletes whatever else is kept of the sessions that ended before a time
+    public EndedLogs(Views views, Lines lines, Consumer<Instant> onExpiry, Plan plan, InstantSource time)
+            throws IOException {
         this.lines = lines;
+        this.onExpiry = onExpiry;
         this.plan = plan;
         this.time = time;
         Files.createDirectories(plan.directory());
@@ -147,6 +152,7 @@ public final class EndedLogs implements AutoCloseable {
 
     /// The names begin with the time, so their order is that of the ends.
     void sweep() {
+        onExpiry.accept(time.instant().minus(plan.keep()));
         String oldest = TIME.format(time.instant().minus(plan.keep()));
         try (Stream<Path> files = Files.list(plan.directory())) {
             Deque<Path> kept =

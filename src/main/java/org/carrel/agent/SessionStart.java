@@ -20,10 +20,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.carrel.domain.app.App;
+import org.carrel.domain.app.Hosting;
 import org.carrel.domain.app.Published;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.node.NodeEvent;
+import org.carrel.domain.publish.Variables;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Handle;
@@ -43,6 +45,7 @@ import org.carrel.kind.KindDriver;
 import org.carrel.kind.KindDriver.Plan;
 import org.carrel.kind.KindDriver.Probe;
 import org.carrel.kind.KindDriver.Site;
+import org.carrel.kind.WorkingCopy;
 import org.carrel.launch.HiddenStart;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
@@ -153,7 +156,7 @@ final class SessionStart {
             LaunchSpec spec = spec(session, app, driver, endpoint, signOn, plan, outfit);
             Handle handle = launcher.launch(app.launching()
                     .published()
-                    .map(it -> HiddenStart.of(spec, it.secrets(), launcher.directory(id)))
+                    .map(it -> HiddenStart.of(spec, Variables.withDefaults(it.secrets()), launcher.directory(id)))
                     .orElse(spec));
             agentParts.failpoint().at("after launch");
             // a handle that can't be written is no reason to kill: the scan finds the workload by its marker
@@ -184,6 +187,9 @@ final class SessionStart {
         boolean accessToken = given.accessToken() && isOnesOwn;
         Map<String, String> all = new HashMap<>(given.environment());
         all.putAll(plan.environment());
+        app.storage()
+                .flatMap(agentParts.launcher()::home)
+                .ifPresent(home -> all.put(Hosting.DATA_DIRECTORY, home.toString()));
         if (accessToken)
             all.put(
                     ACCESS_TOKEN_VARIABLE,
@@ -197,6 +203,7 @@ final class SessionStart {
     private static boolean isOnesOwn(Session session, App app, KindDriver driver) {
         return session.owner() instanceof UserId
                 && app.attachment().isEmpty()
+                && app.storage().isEmpty()
                 && app.launching().published().isEmpty()
                 && driver.runsAs(app, session.owner()).equals(session.owner());
     }
@@ -226,7 +233,8 @@ final class SessionStart {
     /// Kinds look into the directory of an app for it.
     private Plan plan(KindDriver driver, Session session, App app, Site site)
             throws LaunchException, InterruptedException {
-        FileTimeouts.Work<Plan> plan = () -> parentKeeper.plan(driver, session, app, site);
+        FileTimeouts.Work<Plan> plan = () ->
+                WorkingCopy.around(parentKeeper.plan(driver, session, app, site), driver, app, session.owner(), site);
         return files.await(
                 session.id(),
                 () -> app.directory().isPresent()
@@ -491,7 +499,7 @@ final class SessionStart {
                 || owner instanceof Visitor
                 || owner.is(Role.WARM)
                 || owner.is(Role.SHARED);
-        return once ? new Visitor(id.value()) : owner;
+        return app.storage().orElse(once ? new Visitor(id.value()) : owner);
     }
 
     /// Empty until a gateway sends one.

@@ -7,6 +7,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -155,6 +156,11 @@ final class SessionStop {
                 Optional.ofNullable(agentParts.runtimes().get(id));
         Optional<SessionRecord> record = sessionRuntime.map(SessionRuntime::record);
         record.flatMap(SessionRecord::handle).ifPresent(handle -> clean(id, handle));
+        if (session.state() instanceof Ended(var _, var at))
+            record.flatMap(SessionRecord::handle)
+                    .flatMap(agentParts::launcher)
+                    .flatMap(launcher -> launcher.writtenFiles(id))
+                    .ifPresent(collected -> keepWrittenFiles(session, at, collected));
         removeSocket(id);
         // after a restart ended ones are cleaned once more
         boolean isNews = record.flatMap(SessionRecord::endedAt).isEmpty();
@@ -166,6 +172,17 @@ final class SessionStop {
                     session.app(),
                     session.owner(),
                     end.sentence());
+        }
+    }
+
+    private void keepWrittenFiles(Session session, Instant endedAt, Path collected) {
+        try {
+            WrittenFileStore.of(agentParts.settings()).keep(session, endedAt, collected);
+        } catch (IOException failed) {
+            log.warn(
+                    "could not save the files that a session wrote session={} cause={}",
+                    session.id(),
+                    failed.toString());
         }
     }
 

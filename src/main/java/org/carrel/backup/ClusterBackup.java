@@ -30,7 +30,6 @@ import org.carrel.domain.backup.Completeness;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.Owner;
-import org.carrel.domain.user.UserId;
 import org.carrel.file.OutgoingBytes;
 import org.carrel.port.BackupDesk.Content;
 import org.carrel.port.NodeFacts;
@@ -230,7 +229,7 @@ public final class ClusterBackup implements BackupCalendar.Writer {
                 throws InterruptedException {
             HomeLocations now = locations.get();
             List<Owner> recorded = atStart.entries().keySet().stream()
-                    .filter(user -> user instanceof UserId && atStart.of(user).equals(Optional.of(node)))
+                    .filter(user -> user.hasLastingHome() && atStart.of(user).equals(Optional.of(node)))
                     .filter(user -> now.of(user).equals(Optional.of(node)))
                     .toList();
             Set<String> announced = Set.copyOf(content.parts());

@@ -19,6 +19,7 @@ import org.carrel.domain.app.Container;
 import org.carrel.domain.app.Container.Volume;
 import org.carrel.domain.app.Embedding;
 import org.carrel.domain.app.FrontRules;
+import org.carrel.domain.app.Hosting;
 import org.carrel.domain.app.Launching;
 import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.app.Quota;
@@ -96,6 +97,9 @@ final class AppReader {
             "secure-cookie-key",
             "accounts",
             "files",
+            "storage",
+            "working-copy",
+            "whole-query",
             "image",
             "container",
             "env",
@@ -205,6 +209,11 @@ final class AppReader {
                 container.stream().flatMap(box -> box.volumes().stream()).anyMatch(Volume::isPersonal);
         if (personal && launching.warm().isPresent()) section.error("warm", PERSONAL);
         if (personal && launching.seats() > 1) section.error("seats", PERSONAL);
+        boolean hasUsersFiles = personal
+                || where.files().orElse(false)
+                || kind.filter(it -> kinds.has(it, KindTrait.KEEPS_FILES)).isPresent();
+        Hosting hosting = HostingReader.read(
+                section, path.map(Path::of), HostingReader.conflict(launching, service.isPresent(), hasUsersFiles));
         section.done();
         if (kind.isEmpty() && !section.has("kind"))
             section.error("kind", "is missing; set it to one of " + String.join(", ", kinds.names()));
@@ -214,6 +223,7 @@ final class AppReader {
                 .memoryLimit()
                 .map(launching::withMemoryLimit)
                 .orElse(launching)
+                .with(hosting)
                 .withCpuLimit(resources.cpuLimit().orElse(0));
         return kind.map(known -> new App(
                 id,

@@ -26,7 +26,7 @@ import org.carrel.port.ShinyFiles;
 /// The directories in the apps directory. The files of each decide which kind of app it is, and an optional
 /// `carrel.yaml` holds its settings. An error in one directory does not affect the others.
 final class AppsDirectory {
-    private static final String FRAGMENT = "carrel.yaml";
+    static final String FRAGMENT = "carrel.yaml";
     private static final int LOOKED_AT_MOST = 1_000;
 
     private final Path directory;

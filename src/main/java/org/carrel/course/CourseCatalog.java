@@ -81,6 +81,11 @@ public final class CourseCatalog implements AppCatalog {
     }
 
     @Override
+    public Optional<Owner> storageOf(SessionKey key) {
+        return ofSettings.storageOf(key);
+    }
+
+    @Override
     public Optional<LogReaders> logReaders(Session session) {
         return ofSettings.logReaders(session);
     }

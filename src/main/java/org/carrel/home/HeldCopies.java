@@ -13,7 +13,6 @@ import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
-import org.carrel.domain.user.UserId;
 import org.carrel.port.OtherNode;
 import org.carrel.port.Troubles;
 import org.slf4j.Logger;
@@ -55,7 +54,7 @@ final class HeldCopies {
         for (StoredCopy held : all) {
             // An administrator has deleted the directory.
             if (!held.exists()) parts.copies().relabel(held, HomeLabel.NONE);
-            Optional<UserId> heir = owners.heirOf(held).filter(_ -> held.exists());
+            Optional<Owner> heir = owners.heirOf(held).filter(_ -> held.exists());
             if (heir.isEmpty()) continue;
             heirs.add(heir.get());
             Failing earlier = failing.get(heir.get());
@@ -66,7 +65,7 @@ final class HeldCopies {
         failing.keySet().retainAll(heirs);
     }
 
-    private void giveBack(StoredCopy held, UserId heir) throws IOException, InterruptedException {
+    private void giveBack(StoredCopy held, Owner heir) throws IOException, InterruptedException {
         if (parts.local().isEmpty()) {
             bringBack(held, heir);
             return;
@@ -96,7 +95,7 @@ final class HeldCopies {
         return node.equals(parts.me()) || other != null && other.state() != OtherNode.State.UNREACHABLE;
     }
 
-    private void bringBack(StoredCopy held, UserId heir) throws IOException, InterruptedException {
+    private void bringBack(StoredCopy held, Owner heir) throws IOException, InterruptedException {
         String name = OwnReplicas.folderName(parts.me(), parts.time().instant());
         Optional<String> folder =
                 parts.copies().bringBack(held, heir, owners.current(heir).orElseThrow(), name);
@@ -108,7 +107,7 @@ final class HeldCopies {
                 folder.orElse(""));
     }
 
-    private void queue(Replicator replicator, StoredCopy held, UserId heir, NodeName home) {
+    private void queue(Replicator replicator, StoredCopy held, Owner heir, NodeName home) {
         replicator.queue().add(heir, () -> {
             try {
                 attempt(heir, () -> {
@@ -122,7 +121,7 @@ final class HeldCopies {
         });
     }
 
-    private void attempt(UserId heir, Rounds.Task task) throws InterruptedException {
+    private void attempt(Owner heir, Rounds.Task task) throws InterruptedException {
         try {
             task.run();
         } catch (IOException | RuntimeException failed) {

@@ -22,7 +22,6 @@ import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
-import org.carrel.domain.user.UserId;
 import org.carrel.home.HomeProblems.Problem;
 import org.carrel.port.Accounts;
 import org.carrel.port.OtherNode;
@@ -90,7 +89,7 @@ public final class HomeCaretaker implements Troubles, AutoCloseable {
         Set<Owner> failed = new HashSet<>();
         boolean hasHeldMore = false;
         for (StoredCopy copy : all) {
-            if (!(copy.user() instanceof UserId) || copy.kind() == Kind.HELD) continue;
+            if (!copy.user().hasLastingHome() || copy.kind() == Kind.HELD) continue;
             try {
                 hasHeldMore |= settle(copy);
             } catch (IOException failure) {

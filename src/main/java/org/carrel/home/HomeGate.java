@@ -9,7 +9,6 @@ import java.util.concurrent.TimeUnit;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.placement.HomeLocations.Entry;
 import org.carrel.domain.user.Owner;
-import org.carrel.domain.user.UserId;
 
 /// Holds back the sessions of a user until this node has compared the user's home with its replicas. Without this, a
 /// node with a new disk or an old backup would start a session with the wrong files.
@@ -68,7 +67,7 @@ final class HomeGate {
 
     boolean isChecked(Owner user) {
         if (isStarting) return false;
-        if (!(user instanceof UserId) || checker.map(Checker::isAlone).orElse(true)) return true;
+        if (!user.hasLastingHome() || checker.map(Checker::isAlone).orElse(true)) return true;
         // This also applies to a user without a home: a node with a new disk may not know the location yet.
         if (!checker.orElseThrow().hasAskedAll()) return false;
         return !registry.isHere(user) || result(user).isPresent();

@@ -11,9 +11,9 @@ import org.carrel.port.Accounts;
 
 /// Relates the names in homes' paths to the accounts in their labels.
 record HomeOwners(Accounts accounts) {
-    /// Empty for owners that are not people.
+    /// Empty for owners without a lasting home.
     Optional<AccountId> current(Owner user) {
-        return user instanceof UserId name ? Optional.of(accounts.idOf(name)) : Optional.empty();
+        return accounts.ofHome(user);
     }
 
     Ownership of(Owner user, Optional<AccountId> labeled) {
@@ -33,8 +33,8 @@ record HomeOwners(Accounts accounts) {
     }
 
     /// The user to whom a held copy must be returned, if there is one.
-    Optional<UserId> heirOf(StoredCopy held) {
-        if (held.user() instanceof UserId name && owns(name, held.label())) return Optional.of(name);
+    Optional<Owner> heirOf(StoredCopy held) {
+        if (held.user().hasLastingHome() && owns(held.user(), held.label())) return Optional.of(held.user());
         return held.label().account().flatMap(accounts::nameOf);
     }
 }

@@ -7,9 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.carrel.domain.app.AppId;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocation;
@@ -29,7 +28,7 @@ public final class LocalHomes implements Homes {
     private static final Logger log = LoggerFactory.getLogger(LocalHomes.class);
 
     private final HomeRegistry registry;
-    private final Predicate<AppId> keepsFiles;
+    private final Function<SessionKey, Optional<Owner>> homeOwner;
     private final HomeGate gate;
     /// The reason why each of these homes accepts no session at the moment.
     private final Map<Owner, String> closed = new ConcurrentHashMap<>();
@@ -41,10 +40,10 @@ public final class LocalHomes implements Homes {
     private final Map<Owner, AccountId> ownersAtStart = new HashMap<>();
 
     /// Create this object before the store receives records from other nodes.
-    /// @param keepsFiles whether an app's users keep files with it
-    public LocalHomes(HomeRegistry registry, Predicate<AppId> keepsFiles) {
+    /// @param homeOwner whose home a session works with: its user's, its app's, or nobody's
+    public LocalHomes(HomeRegistry registry, Function<SessionKey, Optional<Owner>> homeOwner) {
         this.registry = registry;
-        this.keepsFiles = keepsFiles;
+        this.homeOwner = homeOwner;
         this.gate = new HomeGate(registry);
         registry.stored().entries().forEach((user, entry) -> {
             if (entry.node().equals(registry.me())) formerHomes.noteRecordedAtStart(user);
@@ -54,18 +53,24 @@ public final class LocalHomes implements Homes {
 
     @Override
     public HomeLocation of(SessionKey key) {
-        return keepsFiles.test(key.app()) ? new HomeLocation.Local(registry.of(key.owner())) : HomeLocation.SHARED;
+        return homeOwner
+                .apply(key)
+                .<HomeLocation>map(owner -> new HomeLocation.Local(registry.of(owner)))
+                .orElse(HomeLocation.SHARED);
     }
 
     @Override
     public boolean awaitChecked(SessionKey key) throws InterruptedException {
-        return !keepsFiles.test(key.app()) || gate.awaitChecked(key.owner());
+        Optional<Owner> owner = homeOwner.apply(key);
+        return owner.isEmpty() || gate.awaitChecked(owner.get());
     }
 
     @Override
     public Optional<String> obstacle(SessionKey key) {
-        if (!keepsFiles.test(key.app())) return Optional.empty();
-        Owner user = key.owner();
+        return homeOwner.apply(key).flatMap(this::obstacle);
+    }
+
+    private Optional<String> obstacle(Owner user) {
         return Optional.ofNullable(closed.get(user))
                 .or(() -> registry.of(user)
                         .filter(home -> !home.equals(me()))
@@ -86,16 +91,16 @@ public final class LocalHomes implements Homes {
 
     @Override
     public void began(SessionKey key) {
-        if (!keepsFiles.test(key.app())) return;
-        started.add(key.owner());
-        if (registry.of(key.owner()).isPresent()) return;
+        homeOwner.apply(key).ifPresent(this::began);
+    }
+
+    private void began(Owner user) {
+        started.add(user);
+        if (registry.of(user).isPresent()) return;
         try {
-            claimIfHomeless(key.owner());
+            claimIfHomeless(user);
         } catch (IOException refused) {
-            log.error(
-                    "could not record the location of a home directory user={} cause={}",
-                    key.owner(),
-                    refused.getMessage());
+            log.error("could not record the location of a home directory user={} cause={}", user, refused.getMessage());
         }
     }
 
@@ -164,7 +169,7 @@ public final class LocalHomes implements Homes {
 
     /// Whether a session with this key works with this user's files.
     boolean concerns(SessionKey key, Owner user) {
-        return key.owner().equals(user) && keepsFiles.test(key.app());
+        return homeOwner.apply(key).filter(user::equals).isPresent();
     }
 
     /// The users who have a session with files on this node.
@@ -172,8 +177,7 @@ public final class LocalHomes implements Homes {
         return view.sessions().values().stream()
                 .filter(session ->
                         session.node().equals(me()) && session.state().isLive())
-                .filter(session -> keepsFiles.test(session.key().app()))
-                .map(session -> session.key().owner())
+                .flatMap(session -> homeOwner.apply(session.key()).stream())
                 .collect(Collectors.toSet());
     }
 

@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
-import org.carrel.domain.user.UserId;
 import org.carrel.port.Nodes;
 import org.carrel.port.OtherNode;
 import org.carrel.port.ReplicaDesk;
@@ -55,7 +54,7 @@ public record OtherNodesHomeProblems(HomeRegistry registry, Views views, Nodes n
                 .collect(Collectors.toSet());
         HomeProblems problems = new HomeProblems();
         registry.all().entries().forEach((user, home) -> {
-            if (user instanceof UserId && unreachable.contains(home.node()) && !replicated.contains(user))
+            if (user.hasLastingHome() && unreachable.contains(home.node()) && !replicated.contains(user))
                 problems.put(
                         user,
                         new HomeProblems.Problem(

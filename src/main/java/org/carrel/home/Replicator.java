@@ -24,7 +24,6 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
-import org.carrel.domain.user.UserId;
 import org.carrel.port.Nodes;
 import org.carrel.port.OtherNode;
 import org.carrel.port.ReplicaFiles;
@@ -145,7 +144,7 @@ public final class Replicator implements Troubles, AutoCloseable {
         // The locations are read before the disk, so a home that arrives in between is not taken for a missing home.
         Map<Owner, Entry> here = new HashMap<>(homes.registry().all().entries());
         here.entrySet()
-                .removeIf(home -> !(home.getKey() instanceof UserId)
+                .removeIf(home -> !home.getKey().hasLastingHome()
                         || !home.getValue().node().equals(homes.me()));
         Map<Owner, StoredCopy> onDisk = scan(here);
         Set<Owner> inUse = homes.inUse(views.current());
@@ -201,7 +200,7 @@ public final class Replicator implements Troubles, AutoCloseable {
     }
 
     /// Sends the files of a held copy to the home of its owner, and returns when they are stored there.
-    void sendBack(StoredCopy held, UserId owner, NodeName home) throws IOException, InterruptedException {
+    void sendBack(StoredCopy held, Owner owner, NodeName home) throws IOException, InterruptedException {
         AccountId account = homes.registry().owners().current(owner).orElseThrow();
         sender.sendBack(held, owner, account, nodes.at(home).replicas());
     }

@@ -37,9 +37,9 @@ public interface KindDriver {
         return Set.of();
     }
 
-    /// Whether its users keep files with this app: the app's own word, else the kind's.
+    /// Whether this app's sessions need a home: their user's, or the app's storage.
     default boolean keepsFiles(App app) {
-        return app.where().files().orElse(traits().contains(KindTrait.KEEPS_FILES));
+        return app.storage().isPresent() || app.where().files().orElse(traits().contains(KindTrait.KEEPS_FILES));
     }
 
     ProxyRules rules();

@@ -67,6 +67,7 @@ public final class ShinyDriver implements KindDriver {
                 KindTrait.FORKS,
                 KindTrait.STARTS_FOR_ANYBODY,
                 KindTrait.FITS_IN_CONTAINERS,
+                KindTrait.RUNS_IN_WORKING_COPY,
                 KindTrait.RUNS_SHINY_FILES);
     }
 
@@ -92,7 +93,7 @@ public final class ShinyDriver implements KindDriver {
         environment.putAll(ShinyLink.environment(app, site));
         Map<String, String> files = new TreeMap<>(app.resumeWindow().isPresent() ? ShinyLink.FILES : Map.of());
         ShinyHosting.addTo(environment, files, app, site);
-boolean document = isDocument(app);
+        boolean document = isDocument(app);
         if (document) {
             environment.put("CARREL_DOCUMENT", site.baseDirectory() + "/" + DOCUMENT);
             files.putAll(DOCUMENT_FILES);
@@ -104,7 +105,9 @@ boolean document = isDocument(app);
                         "--no-restore",
                         "--no-echo",
                         "-e",
-                        ShinyLink.LOAD, "-e", ShinyHosting.LOAD,
+                        ShinyLink.LOAD,
+                        "-e",
+                        ShinyHosting.LOAD,
                         "-e",
                         document ? RUN_DOCUMENT : RUN),
                 environment,
@@ -178,7 +181,8 @@ boolean document = isDocument(app);
     }
 
     @Override
-    public boolean isWorking(Served served) { return ShinyLink.isBusy(served.endpoint());
+    public boolean isWorking(Served served) {
+        return ShinyLink.isBusy(served.endpoint());
     }
 
     @Override

@@ -39,29 +39,37 @@ final class ShinyLink {
     private ShinyLink() {}
 
     /// A session can have only a few startup files, so each end of the link is one file.
-private static Map<String, String> files() {
-return Map.of("link.R", joined("link.R", "link-rooms.R", "link-replay.R", "link-busy.R", "link-shiny.R"),
-"link.js", joined("bindings.js", "bookmarks.js", "inputs.js", "link.js", "mirror.js"));
-}
+    private static Map<String, String> files() {
+        return Map.of(
+                "link.R",
+                joined("link.R", "link-rooms.R", "link-replay.R", "link-busy.R", "link-shiny.R"),
+                "link.js",
+                joined("bindings.js", "bookmarks.js", "inputs.js", "link.js", "mirror.js"));
+    }
 
-private static String joined(String... names) {
-Map<String, String> texts = OwnFiles.read("/link/", List.of(names));
-return Stream.of(names).map(texts::get).collect(Collectors.joining());
-}
+    private static String joined(String... names) {
+        Map<String, String> texts = OwnFiles.read("/link/", List.of(names));
+        return Stream.of(names).map(texts::get).collect(Collectors.joining());
+    }
 
-/// Whether R is working for its user; see `link-busy.R`.
-static boolean isBusy(Endpoint endpoint) {
-return endpoint instanceof Endpoint.Unix(var socket) && Files.exists(Path.of(socket + ".busy"), LinkOption.NOFOLLOW_LINKS);
-}
+    /// Whether R is working for its user; see `link-busy.R`.
+    static boolean isBusy(Endpoint endpoint) {
+        return endpoint instanceof Endpoint.Unix(var socket)
+                && Files.exists(Path.of(socket + ".busy"), LinkOption.NOFOLLOW_LINKS);
+    }
 
     /// Without a window nothing is loaded.
     static Map<String, String> environment(App app, Site site) {
         return app.resumeWindow()
                 .map(window -> Map.of(
-                        "CARREL_LINK", site.baseDirectory(),
-                        "CARREL_LINK_WINDOW", Long.toString(window.toSeconds()),
-                        "CARREL_LINK_SEATS", app.launching().seats() > 1 ? "true" : "",
-"CARREL_LINK_KEEP", Long.toString(KEPT_BYTES)))
+                        "CARREL_LINK",
+                        site.baseDirectory(),
+                        "CARREL_LINK_WINDOW",
+                        Long.toString(window.toSeconds()),
+                        "CARREL_LINK_SEATS",
+                        app.launching().seats() > 1 ? "true" : "",
+                        "CARREL_LINK_KEEP",
+                        Long.toString(KEPT_BYTES)))
                 .orElse(Map.of());
     }
 }

@@ -58,6 +58,7 @@ public final class WebDriver implements KindDriver {
         return Set.of(
                 KindTrait.STARTS_FOR_ANYBODY,
                 KindTrait.FITS_IN_CONTAINERS,
+                KindTrait.RUNS_IN_WORKING_COPY,
                 KindTrait.RUNS_ANY_IMAGE,
                 KindTrait.DETECTS_FRAMEWORKS);
     }

@@ -106,6 +106,15 @@ public interface Launcher extends AutoCloseable {
     /// Its standard output and error, appended. The agent may read and truncate it; the session's user may not.
     Path log(SessionId id);
 
+    /// A session that has this startup file runs in a working copy.
+    String WORKING_COPY_SCRIPT = "copy.pl";
+
+    /// The file in which `clean` leaves what the session wrote to its working copy, in the format of `collect.pl`. The
+    /// agent may read and truncate the file.
+    default Optional<Path> writtenFiles(SessionId id) {
+        return Optional.empty();
+    }
+
     /// It answers: from now on it runs at full priority. Starts are niced where the machine allows to take that back.
     default void settled(Handle handle) throws IOException {}
 

@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.carrel.domain.route.SafePath;
 import org.carrel.http.Request;
 import org.carrel.http.RequestId;
@@ -18,7 +20,10 @@ import org.carrel.rest.QueueTickets;
 /// @param whole `to` is the app's too; only `carrel-to` names a page
 record DeepLink(List<String> words, boolean whole) {
     private static final String TO = "to";
-    private static final String OUR_TO = "carrel-to";
+    static final String OUR_TO = "carrel-to";
+    /// The values in a bookmark are JSON.
+    private static final Pattern INPUT_NAMED_TO = Pattern.compile("to=((%22|%5B|%7B|\\[).*|-?[0-9.]+|true|false|null)");
+    private static final Set<String> OF_BOOKMARKS = Set.of("_inputs_", "_values_", "_state_id_");
     /// asks before it starts
     static final String ASK = "carrel-ask";
     static final String TICKET = "carrel-ticket";
@@ -38,7 +43,14 @@ record DeepLink(List<String> words, boolean whole) {
     static DeepLink of(String query, boolean whole) {
         List<String> words = new ArrayList<>();
         for (String word : query.split("&")) if (!word.isEmpty() && !OF_THE_START.contains(name(word))) words.add(word);
-        return new DeepLink(words, whole);
+        boolean namesPage = words.stream().map(DeepLink::name).anyMatch(OUR_TO::equals);
+        boolean isInput = isBookmark(query) && words.stream().anyMatch(INPUT_NAMED_TO.asMatchPredicate());
+        return new DeepLink(words, whole || namesPage || isInput);
+    }
+
+    /// Whether the query is a Shiny bookmark.
+    static boolean isBookmark(String query) {
+        return Stream.of(query.split("&")).map(DeepLink::name).anyMatch(OF_BOOKMARKS::contains);
     }
 
     /// The same address, but with consent: for links from elsewhere that first led through the sign-in.

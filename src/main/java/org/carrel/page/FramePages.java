@@ -158,8 +158,7 @@ final class FramePages {
     }
 
     private Answer lead(RequestHead head, Session session) {
-        return PageWriter.redirect(
-                302, means.addressOf(session, head) + means.landing(head).below());
+        return PageWriter.redirect(302, means.addressOf(session, head) + means.landingIn(session, head));
     }
 
     /// To one's own session of an embedded app, and to no other.

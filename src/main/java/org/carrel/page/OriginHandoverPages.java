@@ -165,6 +165,8 @@ final class OriginHandoverPages {
 
     /// The address may be of a session that ended last week.
     private Answer past(Request request) throws InterruptedException {
+        Optional<Answer> bookmark = new BookmarkRedirect(means).ofHandover(request);
+        if (bookmark.isPresent()) return bookmark.get();
         String id = request.parameters().getOrDefault("session", "");
         Optional<Answer.Whole> past =
                 SessionId.isWellFormed(id) ? means.past(request, new SessionId(id), "", "/web") : Optional.empty();

@@ -205,6 +205,14 @@ record PageContext(
         return DeepLink.of(RestartLinks.withoutSignature(head.query()), settings.wholeLinks());
     }
 
+    /// The path and query that a link to an app asks for, relative to the session's address.
+    String landingIn(Session session, RequestHead head) {
+        boolean wholeQuery = appOf(session)
+                .filter(app -> app.launching().hosting().wholeQuery())
+                .isPresent();
+        return DeepLink.of(head.query(), settings.wholeLinks() || wholeQuery).below();
+    }
+
     static String startPath(SessionKey key) {
         String path = "/app/" + key.app();
         return key.name().equals(SessionKey.DEFAULT_NAME) ? path : path + "/" + key.name();

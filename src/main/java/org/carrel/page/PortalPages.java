@@ -305,8 +305,8 @@ public final class PortalPages implements Pages {
         Optional<Principal> visitor = means.auth()
                 .visitor(head)
                 .filter(it -> it.user().equals(visit.get().owner()));
-        return Optional.of(
-                visitor.isPresent() ? handOver.promise(request, visitor.get()) : visits.own(visit.get(), ""));
+        if (visitor.isPresent()) return Optional.of(handOver.promise(request, visitor.get()));
+        return new BookmarkRedirect(means).ofHandover(request).or(() -> Optional.of(visits.own(visit.get(), "")));
     }
 
     /// What was never a page of ours may be one of the site that was here before.

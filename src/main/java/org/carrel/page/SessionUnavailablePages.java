@@ -41,6 +41,13 @@ final class SessionUnavailablePages {
     }
 
     Answer answer(Request request, Destination.InSession place, Hindrance hindrance) throws InterruptedException {
+        boolean isClosed = hindrance instanceof Verdict.Gone
+                || hindrance instanceof Verdict.Absent
+                || hindrance instanceof Hindrance.Unproved && !place.ownOrigin();
+        Optional<Answer> bookmark = isClosed
+                ? new BookmarkRedirect(means).of(request, place.id(), Navigation.target(request.head()))
+                : Optional.empty();
+        if (bookmark.isPresent()) return bookmark.get();
         Optional<Session> visit = visits.visit(place.id());
         Optional<Answer> special = visit.isEmpty() && Navigation.isFrame(request.head())
                 ? frames.instead(request, place, hindrance, base(request, place), web(place))

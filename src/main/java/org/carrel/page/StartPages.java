@@ -256,7 +256,7 @@ final class StartPages {
         return PageWriter.redirect(
                 status,
                 ready
-                        ? means.addressOf(session, request.head()) + landing.below()
+                        ? means.addressOf(session, request.head()) + means.landingIn(session, request.head())
                         : landing.behind(PageContext.waitPath(session.id())));
     }
 
@@ -377,7 +377,7 @@ final class StartPages {
                 resource + "/events",
                 resource,
                 landing(request).behind(PageContext.startPath(session.key())),
-                landing(request).below(),
+                means.landingIn(session, request.head()),
                 means.appOwners(session),
                 means.me(request, who));
     }

@@ -194,7 +194,7 @@ final class VisitorPages {
 
     /// There one waits, too.
     private Answer lead(Request request, Session session) {
-        String landing = means.landing(request.head()).below();
+        String landing = means.landingIn(session, request.head());
         return PageWriter.redirect(302, means.addressOf(session, request.head()) + landing);
     }
 

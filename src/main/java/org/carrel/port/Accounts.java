@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Optional;
 import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 
 /// Maps user names to account IDs and back. Everything that belongs to a user stores the ID and asks [#owns].
@@ -39,6 +40,12 @@ public interface Accounts {
     /// The account that has this name now. If the name's last account was removed, the result is that account. If
     /// the name was never used, the result is an ID that the first user with this name will own.
     AccountId idOf(UserId name);
+
+    /// The account in the label of an owner's home. An app's storage has a fixed ID that is in no user registry.
+    default Optional<AccountId> ofHome(Owner owner) {
+        if (owner instanceof UserId name) return Optional.of(idOf(name));
+        return owner.is(Owner.Role.STORAGE) ? Optional.of(new AccountId(owner + "~0")) : Optional.empty();
+    }
 
     /// The account that had this name at that time. Use it for data of earlier versions, which stored only names.
     default AccountId idAt(UserId name, Instant time) {

@@ -94,4 +94,9 @@ public interface AppCatalog {
 
     /// @param obstacle why it can't be started here, with the next step; empty when it can
     record Entry(App app, Optional<String> obstacle) {}
+
+    /// The owner of the lasting directory that a session with this key uses.
+    default Optional<Owner> storageOf(SessionKey key) {
+        return definition(key.app()).flatMap(App::storage);
+    }
 }

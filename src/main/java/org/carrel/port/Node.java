@@ -47,6 +47,9 @@ public interface Node {
     /// As in `Sessions`.
     List<String> log(SessionId id, int lines) throws IOException, InterruptedException;
 
+    /// Its calls fail if the node runs a version without working copies.
+    WrittenFiles writtenFiles() throws IOException;
+
     /// No new sessions there, or again some; the present ones go on.
     void drain(boolean on) throws IOException, InterruptedException;
 

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
+import org.carrel.domain.app.Hosting;
 import org.carrel.domain.app.Launching;
 import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.app.Published;
@@ -99,13 +100,22 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
         return app.history().live().or(() -> app.history().built().findFirst()).flatMap(AppVersion::release);
     }
 
+    /// Placement knows only the usual version of an app, so that version decides about storage for previews too.
     private App app(PublishedApp app, Release release) {
+        return app(
+                app, release, Hosting.of(usual(app).orElse(release).runtime()).storage());
+    }
+
+    private App app(PublishedApp app, Release release, boolean hasStorage) {
+        Hosting wanted = Hosting.of(release.runtime());
         Path directory = parts.files().app(release);
         Toolchain.Command command =
                 parts.toolchain().command(release, directory, parts.files().library(release));
         Resources usual = parts.rules().demand();
         long memory = Math.min(usual.memoryBytes(), command.memoryBytes().orElse(Long.MAX_VALUE));
+        boolean runsCode = command.memoryBytes().isEmpty();
         Launching launching = Launching.ORDINARY
+                .with(new Hosting(hasStorage, wanted.workingCopy() && runsCode, wanted.wholeQuery()))
                 .withMemoryLimit(parts.rules().memoryLimit().orElse(usual.memoryBytes()))
                 .of(new Published(app.guid(), release.name(), app.variables().values()));
         return new App(
@@ -120,7 +130,8 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
                         app.audience(parts.pathMode()),
                         IdlePolicy.DEFAULT,
                         parts.rules().startTimeout())
-                .launched(launching);
+                .launched(launching)
+                .with(wanted.storage() && !hasStorage ? Map.of(Hosting.DATA_DIRECTORY, ".") : Map.of());
     }
 
     private Set<AppId> ofSettings() {
@@ -200,7 +211,7 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
     @Override
     public Optional<Entry> find(SessionKey key) {
         Trial trial = trials.get(key);
-        if (trial != null) return Optional.of(new Entry(app(trial.app(), trial.release()), Optional.empty()));
+        if (trial != null) return Optional.of(new Entry(app(trial.app(), trial.release(), false), Optional.empty()));
         Optional<PublishedApp> published = claim(key.app());
         if (published.isEmpty()) return parts.ofSettings().find(key);
         PublishedApp app = published.get();
@@ -233,6 +244,12 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
         SessionKey key = new SessionKey(deployment.by(), app.app(), TRIAL + deployment.id());
         trials.put(key, new Trial(app, release));
         return key;
+    }
+
+    /// A trial runs on the node that has built the version, so it cannot use the app's storage.
+    @Override
+    public Optional<Owner> storageOf(SessionKey key) {
+        return trials.containsKey(key) ? Optional.empty() : AppCatalog.super.storageOf(key);
     }
 
     public static boolean isTrial(SessionKey key) {

@@ -55,6 +55,20 @@ final class NodeCalls {
             row("/v1/access-token", GATEWAYS, AGENTS, Words.AccessToken.class, Nothing.class, NodeServer::accessToken);
     static final NodeCall<Words.Log, Words.Lines> LOG =
             row("/v1/log", GATEWAYS, ANY, Words.Log.class, Words.Lines.class, NodeServer::log);
+    static final NodeCall<RemoteWrittenFiles.ReportsRequest, RemoteWrittenFiles.Reports> WRITTEN_FILES = row(
+            "/v1/written-files",
+            GATEWAYS,
+            ANY,
+            RemoteWrittenFiles.ReportsRequest.class,
+            RemoteWrittenFiles.Reports.class,
+            NodeServer::writtenFiles);
+    static final NodeCall<RemoteWrittenFiles.PieceRequest, RemoteWrittenFiles.Piece> WRITTEN_PIECE = row(
+            "/v1/written-files/piece",
+            GATEWAYS,
+            ANY,
+            RemoteWrittenFiles.PieceRequest.class,
+            RemoteWrittenFiles.Piece.class,
+            NodeServer::writtenPiece);
 
     // the machine
 

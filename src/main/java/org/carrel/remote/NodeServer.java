@@ -114,6 +114,17 @@ public final class NodeServer implements Calls, AutoCloseable {
         return new Words.Lines(node.log(new SessionId(asked.session()), Math.clamp(asked.lines(), 0, LOG_MOST)));
     }
 
+    RemoteWrittenFiles.Reports writtenFiles(Peer peer, RemoteWrittenFiles.ReportsRequest asked)
+            throws IOException, InterruptedException {
+        return new RemoteWrittenFiles.Reports(node.writtenFiles().reports(asked.app(), asked.before()));
+    }
+
+    RemoteWrittenFiles.Piece writtenPiece(Peer peer, RemoteWrittenFiles.PieceRequest asked)
+            throws IOException, InterruptedException {
+        return new RemoteWrittenFiles.Piece(
+                node.writtenFiles().piece(asked.app(), new SessionId(asked.session()), asked.offset()));
+    }
+
     Nothing drain(Peer peer, Words.Drain asked) throws IOException, InterruptedException {
         node.drain(asked.on());
         return new Nothing();

@@ -38,6 +38,7 @@ import org.carrel.port.PublishDesk;
 import org.carrel.port.ReplicaDesk;
 import org.carrel.port.ServiceStatus;
 import org.carrel.port.SharingAnswer;
+import org.carrel.port.WrittenFiles;
 
 /// Another machine, asked through its door.
 final class RemoteNode implements Node {
@@ -132,6 +133,11 @@ final class RemoteNode implements Node {
     @Override
     public List<String> log(SessionId id, int lines) throws IOException, InterruptedException {
         return ofSession(NodeCalls.LOG, new Words.Log(id.value(), lines), Words.Lines::lines);
+    }
+
+    @Override
+    public WrittenFiles writtenFiles() {
+        return new RemoteWrittenFiles(this);
     }
 
     @Override

@@ -147,6 +147,7 @@ public final class Api implements Handler {
                         folding,
                         parts.audit())
                 .routes());
+        routes.addAll(new WrittenFileResources(parts.catalogue(), parts.views(), parts.at(), parts.audit()).routes());
         routes.addAll(new HistoryResources(
                         history,
                         parts.views(),

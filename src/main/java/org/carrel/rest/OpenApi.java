@@ -94,7 +94,7 @@ final class OpenApi {
             case Shape.Record(var type) -> reference(type, false);
             case Shape.ListOf(var type) -> listOf(type);
             case Shape.Text() -> Map.of("type", "string");
-            case Shape.Picture() -> Map.of();
+            case Shape.Picture(), Shape.Zip() -> Map.of();
             case Shape.Stream() -> Map.of("type", "string");
             case Shape.AnyObject() -> Map.of("type", "object");
             case Shape.Trouble() -> reference(Problem.class, false);

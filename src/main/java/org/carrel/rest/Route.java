@@ -58,6 +58,8 @@ record Route(
 
         record Picture() implements Shape {}
 
+        record Zip() implements Shape {}
+
         /// server-sent events
         record Stream() implements Shape {}
 
@@ -74,6 +76,7 @@ record Route(
                 case Record _, ListOf _, AnyObject _ -> "application/json";
                 case Text _ -> "text/plain";
                 case Picture _ -> "image/*";
+                case Zip _ -> "application/zip";
                 case Stream _ -> "text/event-stream";
                 case Trouble _ -> "application/problem+json";
                 case Nothing _ -> "";

@@ -9,15 +9,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.carrel.agent.Agent;
 import org.carrel.config.Settings;
-import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.placement.ReplicaLimits;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.user.Owner;
 import org.carrel.home.HomeCaretaker;
 import org.carrel.home.HomeRecord;
 import org.carrel.home.HomeRegistry;
@@ -63,7 +64,7 @@ final class HomeSide implements AutoCloseable {
             ReplicatedStore store,
             LegacyBridge legacy,
             Accounts accounts,
-            Predicate<AppId> keepsFiles)
+            Function<SessionKey, Optional<Owner>> homeOwner)
             throws IOException {
         this.settings = settings;
         this.accounts = accounts;
@@ -73,16 +74,17 @@ final class HomeSide implements AutoCloseable {
         if (settings.sharedHomes().isPresent()) local = Optional.empty();
         else {
             registry.followRenames(Launchers.homeDirectory(settings), isCopied);
-            local = Optional.of(new LocalHomes(registry, keepsFiles));
+            local = Optional.of(new LocalHomes(registry, homeOwner));
             local.get().setStarting(true);
         }
     }
 
-    static Predicate<AppId> keepsFiles(AppCatalog appCatalog, KindRegistry plugIns) {
-        return app -> appCatalog
-                .find(app)
-                .map(entry -> plugIns.keepsFiles(entry.app()))
-                .orElse(false);
+    static Function<SessionKey, Optional<Owner>> homeOwner(AppCatalog appCatalog, KindRegistry plugIns) {
+        return key -> appCatalog
+                .find(key.app())
+                .map(AppCatalog.Entry::app)
+                .filter(plugIns::keepsFiles)
+                .flatMap(app -> app.storage().isPresent() ? appCatalog.storageOf(key) : Optional.of(key.owner()));
     }
 
     /// Reads the locations of homes from a state directory that no server is using, whichever version wrote it.

@@ -107,9 +107,9 @@ public final class KindRegistry {
                 .collect(Collectors.joining(", "));
     }
 
-    /// Whether its users keep files with it.
+    /// Whether its sessions need a home: their user's, or the app's storage.
     boolean keepsFiles(App app) {
-        return app.where().files().orElse(traits.has(app.kind(), KindTrait.KEEPS_FILES));
+        return app.storage().isPresent() || app.where().files().orElse(traits.has(app.kind(), KindTrait.KEEPS_FILES));
     }
 
     /// How sessions of a kind are addressed. An adopted session's kind may be gone from the program: it is carried

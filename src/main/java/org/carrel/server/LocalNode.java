@@ -49,6 +49,7 @@ import org.carrel.port.PublishDesk;
 import org.carrel.port.ReplicaDesk;
 import org.carrel.port.ServiceStatus;
 import org.carrel.port.SharingAnswer;
+import org.carrel.port.WrittenFiles;
 
 /// This machine, as its own pages and placements ask it, and other nodes through the door. Its fronts, homes and pools
 /// ask other nodes themselves, so they open later, and are said here then.
@@ -155,6 +156,11 @@ final class LocalNode implements Node {
     public List<String> log(SessionId id, int lines) {
         List<String> present = agent.log(id, lines);
         return present.isEmpty() ? endedLogs.last(id, lines) : present;
+    }
+
+    @Override
+    public WrittenFiles writtenFiles() {
+        return agent.writtenFiles();
     }
 
     @Override

@@ -319,7 +319,8 @@ public final class Server implements AutoCloseable {
             metrics = open(new Metrics(agent));
             open(new SessionTally(agent, metrics, time));
             open(new SessionEntries(agent, audit, time));
-            EndedLogs endedLogs = open(new EndedLogs(agent, agent::log, settingsMapping.endedLogs(), time));
+            EndedLogs endedLogs = open(new EndedLogs(
+                    agent, agent::log, agent.writtenFiles()::deleteBefore, settingsMapping.endedLogs(), time));
             SessionHistory history = open(new SessionHistory(agent, Launchers.historyFile(settings), statuses, time));
             metrics.counter(
                     "carrel.audit.entries", "Number of entries written to the audit log", Map.of(), audit::written);
@@ -333,7 +334,7 @@ public final class Server implements AutoCloseable {
             ledger = open(new UsageLedger(settings, agent, users, metrics, began, time));
             boolean copied = me.isPresent() && me.get().copiedFrom().isPresent();
             homes = open(
-                    new HomeSide(settings, copied, store, legacy, accounts, HomeSide.keepsFiles(catalogue, plugIns)));
+                    new HomeSide(settings, copied, store, legacy, accounts, HomeSide.homeOwner(catalogue, plugIns)));
             NodeAnswers placing = new NodeAnswers(settings.node().name(), agent, homes.homes(), time);
             here = new LocalNode(agent, placing, ledger.own(), history, audit, endedLogs, time);
             OwnPublishDesk publishDesk = published.desk(agent);

@@ -40,6 +40,7 @@ class EndedLogsTest {
         return new EndedLogs(
                 views,
                 (session, most) -> List.of("one", "two"),
+                _ -> {},
                 new EndedLogs.Plan(directory.resolve("logs"), Duration.ofDays(7), List.of(ship)),
                 () -> now);
     }

@@ -61,7 +61,8 @@ class AnyPlatformTest {
                 page = django.get();
             }
             assertThat(page).contains("Django in ");
-            Path used = Path.of(page.replaceAll("(?s).*Django in ([^<]+)<.*", "$1"));
+            // The path of a working copy ends with the path of its original.
+            Path used = Path.of(page.replaceAll("(?s).*Django in (?:[^<]*/\\.app/root)?([^<]+)<.*", "$1"));
             assertThat(used).exists().hasFileName(used.getFileName().toString());
             assertThat(used.resolve("__pycache__")).as("it was prepared").isDirectory();
             assertThat(used.resolve(".git")).doesNotExist();

@@ -10,9 +10,14 @@ import com.microsoft.playwright.Response;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.FilePayload;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.carrel.support.Await;
 import org.carrel.support.ConsoleErrors;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
@@ -183,56 +188,104 @@ class BrowserTest {
     }
 
     @Test
-void a_reload_restores_exact_values_and_guests_and_reloads_repeat_no_button() throws Exception {
-TestApp.drop(carrel, "apps/inputs");
-try (BrowserContext first = console.watch(demo.newVisitor()); BrowserContext second = console.watch(demo.newVisitor())) {
-Page ada = withOpenBar(first.newPage(), 1280);
-Visit.signIn(ada, carrel, "ada");
-ada.navigate(carrel.portal() + "/app/inputs");
-assertThat(ada.locator("#values")).containsText("2020-03-01 fr Paris g1 stay 1", containsWithin());
-ada.locator(".irs-line").press("ArrowRight");
-ada.locator("#country").press("ArrowDown");
-assertThat(ada.locator("#values")).containsText("de Berlin", containsWithin());
-ada.locator("#city").press("ArrowDown");
-ada.locator("#gene-selectized").press("Backspace");
-ada.locator("#gene-selectized").pressSequentially("g1999");
-ada.click(".option[data-value=g1999]");
-ada.locator("#fleeting").press("ArrowDown");
-ada.click("#lopsided");
-ada.click("#add");
-assertThat(ada.locator("#values")).containsText("2020-03-02 de Bonn g1999 page1 2 rows: 1", containsWithin());
-ada.reload();
-String restored = "2020-03-02 de Bonn g1999 stay 1 rows: ";
-assertThat(ada.locator("#values")).containsText(restored + 1, containsWithin());
+    void a_reload_restores_exact_values_and_guests_and_reloads_repeat_no_button() throws Exception {
+        TestApp.drop(carrel, "apps/inputs");
+        try (BrowserContext first = console.watch(demo.newVisitor());
+                BrowserContext second = console.watch(demo.newVisitor())) {
+            Page ada = withOpenBar(first.newPage(), 1280);
+            Visit.signIn(ada, carrel, "ada");
+            ada.navigate(carrel.portal() + "/app/inputs");
+            assertThat(ada.locator("#values")).containsText("2020-03-01 fr Paris g1 stay 1", containsWithin());
+            ada.click(".irs-handle");
+            ada.keyboard().press("ArrowRight");
+            ada.locator("#country").press("ArrowDown");
+            assertThat(ada.locator("#values")).containsText("de Berlin", containsWithin());
+            ada.locator("#city").press("ArrowDown");
+            ada.locator(".selectize-input input").press("Backspace");
+            ada.locator(".selectize-input input").pressSequentially("g1999");
+            ada.click(".option[data-value=g1999]");
+            ada.locator("#fleeting").press("ArrowDown");
+            ada.click("#lopsided");
+            ada.click("#add");
+            assertThat(ada.locator("#values"))
+                    .containsText("2020-03-02 de Bonn g1999 page1 2 rows: 1", containsWithin());
+            ada.reload();
+            String restored = "2020-03-02 de Bonn g1999 stay 1 rows: ";
+            assertThat(ada.locator("#values")).containsText(restored + 1, containsWithin());
 
-ada.click("#add");
-ada.locator("carrel-bar [data-act=share]").click();
-ada.locator("carrel-bar input[value=work]").check();
-ada.locator("carrel-bar dialog form button").click();
-String link = ada.locator("carrel-bar .made input").inputValue();
-ada.keyboard().press("Escape");
-Page ben = second.newPage();
-Visit.signIn(ben, carrel, "ben");
-ben.navigate(link);
-ben.locator("button.primary").click();
-assertThat(ben.locator("#values")).containsText(restored + 2, containsWithin());
-assertThat(ben.locator("#city")).hasValue("Bonn");
-assertThat(ben.locator("#gene")).containsText("g1999", containsWithin());
-ben.click("#indirect");
-assertThat(ada.locator("#values")).containsText(restored + 3, containsWithin());
-ben.getByText("Upload").click();
-ben.setInputFiles("#file", new FilePayload("data.csv", "text/csv", new byte[3]));
-assertThat(ada.locator("#uploaded")).containsText("data.csv", containsWithin());
-ada.reload();
-assertThat(ada.locator("#uploaded")).isVisible(visibleWithin());
-ada.click("#add");
-ada.locator("#city").press("ArrowUp");
-for (Page page : List.of(ada, ben))
-assertThat(page.locator("#values")).containsText("de Berlin g1999 stay 1 rows: 4", containsWithin());
-}
-}
+            ada.click("#add");
+            ada.locator("carrel-bar [data-act=share]").click();
+            ada.locator("carrel-bar input[value=work]").check();
+            ada.locator("carrel-bar dialog form button").click();
+            String link = ada.locator("carrel-bar .made input").inputValue();
+            ada.keyboard().press("Escape");
+            Page ben = second.newPage();
+            Visit.signIn(ben, carrel, "ben");
+            ben.navigate(link);
+            ben.locator("button.primary").click();
+            assertThat(ben.locator("#values")).containsText(restored + 2, containsWithin());
+            assertThat(ben.locator("#city")).hasValue("Bonn");
+            assertThat(ben.locator("#gene")).containsText("g1999", containsWithin());
+            ben.click("#indirect");
+            assertThat(ada.locator("#values")).containsText(restored + 3, containsWithin());
+            ben.getByText("Upload").click();
+            ben.setInputFiles("#file", new FilePayload("data.csv", "text/csv", new byte[3]));
+            assertThat(ada.locator("#uploaded")).containsText("data.csv", containsWithin());
+            ada.reload();
+            assertThat(ada.locator("#uploaded")).isVisible(visibleWithin());
+            ada.click("#add");
+            ada.locator("#city").press("ArrowUp");
+            for (Page page : List.of(ada, ben))
+                assertThat(page.locator("#values")).containsText("de Berlin g1999 stay 1 rows: 4", containsWithin());
+        }
+    }
 
-@Test
+    @Test
+    @Needs(Needs.Thing.ROOT)
+    void a_bookmark_outlives_its_session_and_the_manager_gets_the_files_that_the_session_wrote() throws Exception {
+        TestApp.drop(carrel, "apps/survey");
+        try (BrowserContext first = console.watch(demo.newVisitor());
+                BrowserContext second = console.watch(demo.newVisitor())) {
+            Page ada = first.newPage();
+            Visit.signIn(ada, carrel, "ada");
+            ada.navigate(carrel.portal() + "/app/survey?to=2020-01-31");
+            assertThat(ada.locator("#echo")).containsText("word start 2020-01-31", containsWithin());
+            ada.fill("#word", "marked");
+            assertThat(ada.locator("#echo")).containsText("marked", containsWithin());
+            ada.getByText("Bookmark...").click();
+            String link = ada.locator(".modal textarea").inputValue();
+            assertThat(link).startsWith(carrel.portal() + "/app/survey?_state_id_=");
+            String session = ada.url().replaceAll("http://(\\w+).*", "$1");
+            String query = link.substring(link.indexOf('?'));
+            String fromAddressBar = ada.url().replaceAll("\\?.*", query);
+            ada.close();
+            carrel.send("ada", "DELETE", "/api/v1/sessions/" + session, "");
+            String written = "/api/v1/apps/survey/written-files";
+            Await.until(
+                    "the files are reported",
+                    Duration.ofMinutes(1),
+                    () -> !carrel.get("ben", written).path("items").isEmpty());
+            assertThat(carrel.get("ada", written).path("items")).isEmpty();
+            String archive = carrel.get("ben", written).at("/items/0/url").asText();
+            assertThat(carrel.send("ada", "GET", archive, "").statusCode()).isEqualTo(404);
+
+            Page ben = second.newPage();
+            Visit.signIn(ben, carrel, "ben");
+            for (String address : List.of(link, fromAddressBar, carrel.portal() + "/s/" + session + "/" + query)) {
+                ben.navigate(address);
+                assertThat(ben.locator("#echo")).containsText("word marked", containsWithin());
+            }
+            ben.navigate(carrel.portal() + "/apps/survey");
+            assertThat(ben.locator("[aria-labelledby=written]")).containsText("answers.csv", containsWithin());
+            Path download = ben.waitForDownload(() -> ben.click("[aria-labelledby=written] li button"))
+                    .path();
+            try (FileSystem zip = FileSystems.newFileSystem(download)) {
+                assertThat(zip.getPath("answers.csv")).hasContent("word\nstart\nmarked");
+            }
+        }
+    }
+
+    @Test
     void a_page_that_was_signed_out_goes_on_when_its_user_signs_in_at_the_portal() {
         try (BrowserContext context = console.watch(demo.newVisitor())) {
             Page portal = context.newPage();

@@ -43,6 +43,8 @@ class HomesTest {
         Files.setPosixFilePermissions(above, PosixFilePermissions.fromString("rwxr-xr-x"));
         hello = Files.copy(Path.of(ProgramJar.classPath().split(":")[0]), above.resolve("hello.jar"));
         Files.setPosixFilePermissions(hello, PosixFilePermissions.fromString("rw-r--r--"));
+        Files.setPosixFilePermissions(
+                Files.createDirectory(above.resolve("survey")), PosixFilePermissions.fromString("rwxr-xr-x"));
         key = above.resolve("key");
         ClusterKey.make(key, new ClusterName("lab"), Instant.now());
     }
@@ -112,6 +114,7 @@ class HomesTest {
         RunningCarrel dead = old.equals("n1") ? first : second;
         RunningCarrel alive = dead == first ? second : first;
         said(dead, one, "1 beginnings here");
+        useStorage(old, alive);
         // the second is one that began after the session had written; a machine that is slow to answer tells of none
         Set<String> copied = new HashSet<>();
         await("there is a copy, and then another", () -> {
@@ -131,6 +134,11 @@ class HomesTest {
         HttpResponse<String> restored = alive.send("ada", "POST", restore, "{}");
         assertThat(restored.statusCode()).as(restored.body()).isEqualTo(200);
         said(alive, alive.start("ada", "desk", "two"), "2 beginnings here");
+
+        assertThat(alive.send("admin", "POST", "/api/v1/homes/_data.survey/restore", "{}")
+                        .statusCode())
+                .isEqualTo(200);
+        said(alive, alive.start("ada", "survey", "three"), "3 responses");
 
         dead.startAgain();
         await(
@@ -176,6 +184,25 @@ class HomesTest {
                 () -> holder.get("admin", "/api/v1/troubles").toString().contains("recovered from the replica"));
     }
 
+    /// Two users write to an app's storage on `node`, and the other node gets its replica.
+    private static void useStorage(String node, RunningCarrel other) throws Exception {
+        JsonNode bens = other.startAt(node, "ben", "survey", "one");
+        JsonNode adas = other.start("ada", "survey", "two");
+        assertThat(adas.get("node").asText()).isEqualTo(node);
+        other.send("ben", "DELETE", "/api/v1/sessions/" + bens.get("id").asText(), "");
+        Path replica = other.state().resolve("n/homes/.replica._data.survey/files/all");
+        await("the storage is replicated", () -> replica.toFile().length() == "x\nx\n".length());
+
+        String written = "/api/v1/apps/survey/written-files";
+        await(
+                "the other node lists the file",
+                () -> other.get("admin", written).toString().contains("note"));
+        String archive = other.get("admin", written).at("/items/0/url").asText();
+        assertThat(other.send("admin", "GET", archive, "").body())
+                .startsWith("PK")
+                .contains("note");
+    }
+
     private static List<Path> folders(Path home) throws IOException {
         try (Stream<Path> all = Files.list(home)) {
             return all.filter(path -> path.getFileName().toString().startsWith("from n"))
@@ -208,17 +235,24 @@ class HomesTest {
 
     private RunningCarrel start(int number) throws Exception {
         String java = Path.of(System.getProperty("java.home"), "bin/java").toString();
-        RunningCarrel carrel = RunningCarrel.up("""
+        RunningCarrel carrel =
+                RunningCarrel.up("""
                 node: {name: n%1$d}
                 homes: {replicas: {every: 2s, free-percent: 0}}
                 cluster: {key: %2$s, address: %3$s%1$d, peers: [%3$s1, %3$s2]}
                 apps:
+                  survey:
+                    kind: web
+                    storage: true
+                    path: %6$s
+                    command: [sh, -c, 'echo x | tee note >> "$CARREL_DATA_DIR/all"; echo $(wc -l < ~/all) responses; exec "$@"',
+                              survey, %4$s, -Xmx64m, -cp, %5$s, org.carrel.hello.Hello, --socket, "{socket}"]
                   desk:
                     kind: web
                     files: true
                     command: [sh, -c, 'echo x >> ~/here; echo $(wc -l < ~/here) beginnings here; exec "$@"', desk,
                         %4$s, -Xmx64m, -cp, %5$s, org.carrel.hello.Hello, --socket, "{socket}"]
-                """.formatted(number, key, NET, java, hello));
+                """.formatted(number, key, NET, java, hello, hello.resolveSibling("survey")));
         running.add(carrel);
         return carrel;
     }

@@ -31,7 +31,7 @@ class LettersTest {
                     kind: web
                     path: Übung – 数
                     env: {KURS: Größe}
-                    command: [sh, -c, 'echo "$1 $KURS $PWD"; exec sleep 60', sh, Žluťoučký, "{socket}"]
+                    command: [sh, -c, 'echo "$1 $KURS ${PWD##*/}"; exec sleep 60', sh, Žluťoučký, "{socket}"]
                 """, "--end-sessions")) {
             Path directory = Files.createDirectory(carrel.state().resolve("Übung – 数"));
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -40,7 +40,7 @@ class LettersTest {
             carrel.send("ada", "POST", "/api/v1/sessions", "{\"app\":\"uebung\"}");
             RunningCarrel.await(
                     "the session's first line",
-                    () -> logs(carrel.state()).contains("Žluťoučký Größe " + directory + "\n"));
+                    () -> logs(carrel.state()).contains("Žluťoučký Größe " + directory.getFileName() + "\n"));
         }
     }
 

@@ -122,7 +122,9 @@ class PublishedInUseTest {
 
         assertThat(sh(visit, "id -u")).isNotEqualTo(desk.sh("id -u"));
         assertThat(sh(visit, "cat " + diary)).contains("Permission denied");
-        assertThat(sh(visit, "env; touch written"))
+        assertThat(sh(visit, "touch written && echo $R_CONFIG_ACTIVE")).contains("rsconnect");
+        // The path of a working copy ends with the path of its original.
+        assertThat(sh(visit, "env; touch ${PWD#*/.app/root}/written"))
                 .contains(SECRET, "Permission denied")
                 .doesNotContain(at(0).token("ada"));
 

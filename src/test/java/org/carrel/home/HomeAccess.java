@@ -45,7 +45,7 @@ public final class HomeAccess {
             throws IOException {
         this.copies = copies;
         registry = new HomeRegistry(me, store, accounts);
-        homes = new LocalHomes(registry, _ -> true);
+        homes = new LocalHomes(registry, key -> Optional.of(key.owner()));
         caretaker = new HomeCaretaker(
                 new HomeCaretaker.Parts(me, Optional.of(homes), Optional.empty(), accounts, copies, NO_SESSIONS, clock),
                 Duration.ofDays(1));
@@ -73,6 +73,6 @@ public final class HomeAccess {
     }
 
     public Optional<UserId> heirOf(StoredCopy held) {
-        return registry.owners().heirOf(held);
+        return registry.owners().heirOf(held).map(UserId.class::cast);
     }
 }

@@ -106,7 +106,7 @@ final class HomeLab implements AutoCloseable {
             store = Stores.on(storeDisk, clock);
             registry = new HomeRegistry(name, store, users);
             registry.followRenames(disk.resolve("home"), false);
-            homes = new LocalHomes(registry, _ -> true);
+            homes = new LocalHomes(registry, key -> Optional.of(key.owner()));
             ReplicaFiles files = launcher.replicas().orElseThrow();
             DiskReserve reserve = new DiskReserve(LIMITS.freePercent(), () -> freeSpace.freePercent());
             replicas = new OwnReplicas(

@@ -36,7 +36,9 @@ class LocalHomesTest {
     private LocalHomes open(NodeName name, boolean copied) throws Exception {
         HomeRegistry registry = new HomeRegistry(name, Stores.on(disk, new TestClock()), Accounts.BY_NAME);
         registry.followRenames(directory, copied);
-        return new LocalHomes(registry, app -> app.value().equals("notebook"));
+        return new LocalHomes(
+                registry,
+                key -> Optional.of(key.owner()).filter(_ -> key.app().value().equals("notebook")));
     }
 
     @Test

@@ -65,7 +65,7 @@ class MoveTest {
             launcher = ProcessLauncher.ofOneUid(directories);
             homes = new LocalHomes(
                     new HomeRegistry(this.name, Stores.inMemory(InstantSource.system()), Accounts.BY_NAME),
-                    app -> true);
+                    key -> Optional.of(key.owner()));
             desk = new OwnDesk(
                     homes,
                     launcher.homes().orElseThrow(),

@@ -80,7 +80,7 @@ final class LinkedPage implements AutoCloseable {
     Message until(Predicate<Message> wanted) throws IOException {
         while (true) {
             Message frame = connection.receive();
-            
+
             if (frame.bytes()[0] != 'm') throw new EOFException(frame.text());
             Message message = take(frame);
             if (wanted.test(message)) return message;
@@ -104,7 +104,7 @@ final class LinkedPage implements AutoCloseable {
         while (true) {
             Message frame = connection.receive();
             if (frame.bytes()[0] == 'm') take(frame);
-            else if (frame.bytes()[0] != 'a' ) return frame.text();
+            else if (frame.bytes()[0] != 'a') return frame.text();
         }
     }
 

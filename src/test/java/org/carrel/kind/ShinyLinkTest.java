@@ -352,79 +352,89 @@ class ShinyLinkTest {
 
     @Test
     void guests_use_the_owners_shiny_session_and_nothing_from_a_viewer_reaches_it() throws Exception {
-try (LinkedApp app = app(); LinkedPage owner = app.page();
-LinkedPage viewer = new LinkedPage(app.dial("X-Carrel-Role: view"));
-LinkedPage editor = new LinkedPage(app.dial("X-Carrel-Role: work"))) {
-owner.input("pin:shiny.password", "\"secret\"");
-owner.input("show", "\"outdated\"");
-owner.until("outdated");
-String awkward = "\"é \\\"a\\\":{[\\\\\"";
-owner.input("show", awkward);
-owner.until(awkward);
+        try (LinkedApp app = app();
+                LinkedPage owner = app.page();
+                LinkedPage viewer = new LinkedPage(app.dial("X-Carrel-Role: view"));
+                LinkedPage editor = new LinkedPage(app.dial("X-Carrel-Role: work"))) {
+            owner.input("pin:shiny.password", "\"secret\"");
+            owner.input("show", "\"outdated\"");
+            owner.until("outdated");
+            String awkward = "\"é \\\"a\\\":{[\\\\\"";
+            owner.input("show", awkward);
+            owner.until(awkward);
 
-viewer.hello();
-String download = viewer.until("download/report").replaceAll(".*(session/\\w+/download/report).*", "/$1");
-viewer.until("\"shown\":" + awkward);
-viewer.input("say", "\"viewer\"");
-viewer.message(edit("viewer"));
-viewer.binaryInput("say", "\"viewer\"");
-assertThat(app.http("GET", download, "X-Carrel-Role: view\r\n", "")).startsWith("HTTP/1.1 403");
+            viewer.hello();
+            String download = viewer.until("download/report").replaceAll(".*(session/\\w+/download/report).*", "/$1");
+            viewer.until("\"shown\":" + awkward);
+            viewer.input("say", "\"viewer\"");
+            viewer.message(edit("viewer"));
+            viewer.binaryInput("say", "\"viewer\"");
+            assertThat(app.http("GET", download, "X-Carrel-Role: view\r\n", "")).startsWith("HTTP/1.1 403");
 
-editor.hello();
-editor.input("say", "\"automatic\"");
-editor.message(edit("editor"));
-for (LinkedPage page : List.of(owner, viewer, editor)) assertThat(page.until("\"said\"")).contains("editor");
-assertThat(viewer.messages).extracting(Message::text).contains("{\"custom\":{\"page\":\"1\"}}")
-.noneMatch(text -> text.contains("secret") || text.contains("outdated"));
+            editor.hello();
+            editor.input("say", "\"automatic\"");
+            editor.message(edit("editor"));
+            for (LinkedPage page : List.of(owner, viewer, editor))
+                assertThat(page.until("\"said\"")).contains("editor");
+            assertThat(viewer.messages)
+                    .extracting(Message::text)
+                    .contains("{\"custom\":{\"page\":\"1\"}}")
+                    .noneMatch(text -> text.contains("secret") || text.contains("outdated"));
 
-owner.connection.send("b");
-editor.connection.send("b");
-viewer.until("\"waits\":true");
-app.awaitLog("SESSION ENDED 1");
-try (LinkedPage _ = app.page()) { viewer.until("\"reload\""); }
-}
-}
+            owner.connection.send("b");
+            editor.connection.send("b");
+            viewer.until("\"waits\":true");
+            app.awaitLog("SESSION ENDED 1");
+            try (LinkedPage _ = app.page()) {
+                viewer.until("\"reload\"");
+            }
+        }
+    }
 
-private static String edit(String say) {
-return "{\"method\":\"edit\",\"data\":{\"say\":\"" + say + "\"}}";
-}
+    private static String edit(String say) {
+        return "{\"method\":\"edit\",\"data\":{\"say\":\"" + say + "\"}}";
+    }
 
-@Test
-void an_R_that_waits_for_its_user_is_busy_even_after_the_page_has_gone() throws Exception {
-try (LinkedApp app = app(); LinkedPage page = app.page()) {
-Endpoint endpoint = new Endpoint.Unix(app.socket().toString());
-page.input("promise", "1");
-page.until("promised");
-try (LinkedPage other = app.page()) {
-assertThat(ShinyLink.isBusy(endpoint)).isTrue();
-other.input("now", "1");
-Await.until("the promise is resolved", () -> !ShinyLink.isBusy(endpoint));
-}
+    @Test
+    void an_R_that_waits_for_its_user_is_busy_even_after_the_page_has_gone() throws Exception {
+        try (LinkedApp app = app();
+                LinkedPage page = app.page()) {
+            Endpoint endpoint = new Endpoint.Unix(app.socket().toString());
+            page.input("promise", "1");
+            page.until("promised");
+            try (LinkedPage other = app.page()) {
+                assertThat(ShinyLink.isBusy(endpoint)).isTrue();
+                other.input("now", "1");
+                Await.until("the promise is resolved", () -> !ShinyLink.isBusy(endpoint));
+            }
 
-Path result = directory.resolve("result");
-page.input("await", "\"" + result + "\"");
-page.until("waiting");
-page.connection.send("b");
-assertThat(ShinyLink.isBusy(endpoint)).isTrue();
-Files.createFile(result);
-Await.until("R is idle", () -> !ShinyLink.isBusy(endpoint));
-}
-}
+            Path result = directory.resolve("result");
+            page.input("await", "\"" + result + "\"");
+            page.until("waiting");
+            page.connection.send("b");
+            assertThat(ShinyLink.isBusy(endpoint)).isTrue();
+            Files.createFile(result);
+            Await.until("R is idle", () -> !ShinyLink.isBusy(endpoint));
+        }
+    }
 
-@Test
-void an_app_with_the_habits_of_a_laptop_starts_and_survives_a_reload() throws Exception {
-try (LinkedApp app = new LinkedApp(directory, APP.resolveSibling("habits"), Map.of()); LinkedPage first = app.page()) {
-first.connection.send("b");
-app.awaitLog("the app asked to stop");
-try (LinkedPage second = app.page()) {
-assertThat(second.messages.getLast().text()).contains("from the profile");
-assertThat(app.logText()).contains("R_CONFIG_ACTIVE: rsconnect");
-assertThat(app.http("GET", "/2020-01-31", "Accept: text/html\r\n", "")).startsWith("HTTP/1.1 404").contains("whole-query: true");
-second.input("quit", "1");
-Await.until("a button stops the app", () -> !app.isAlive());
-}
-}
-}
+    @Test
+    void an_app_with_the_habits_of_a_laptop_starts_and_survives_a_reload() throws Exception {
+        try (LinkedApp app = new LinkedApp(directory, APP.resolveSibling("habits"), Map.of());
+                LinkedPage first = app.page()) {
+            first.connection.send("b");
+            app.awaitLog("the app asked to stop");
+            try (LinkedPage second = app.page()) {
+                assertThat(second.messages.getLast().text()).contains("from the profile");
+                assertThat(app.logText()).contains("R_CONFIG_ACTIVE: rsconnect");
+                assertThat(app.http("GET", "/2020-01-31", "Accept: text/html\r\n", ""))
+                        .startsWith("HTTP/1.1 404")
+                        .contains("whole-query: true");
+                second.input("quit", "1");
+                Await.until("a button stops the app", () -> !app.isAlive());
+            }
+        }
+    }
 
     @Test
     void a_connection_without_the_mark_works_as_ever() throws Exception {

@@ -36,7 +36,8 @@ class PlacementsHomesTest {
     private Homes homes(NodeName name) {
         try {
             return new LocalHomes(
-                    new HomeRegistry(name, Stores.inMemory(InstantSource.system()), Accounts.BY_NAME), app -> true);
+                    new HomeRegistry(name, Stores.inMemory(InstantSource.system()), Accounts.BY_NAME),
+                    key -> Optional.of(key.owner()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

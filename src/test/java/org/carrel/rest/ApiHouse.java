@@ -21,6 +21,7 @@ import org.carrel.api.Json;
 import org.carrel.api.TokenAnswer;
 import org.carrel.api.TokenInfo;
 import org.carrel.api.TokenRequest;
+import org.carrel.api.WrittenFilesInfo;
 import org.carrel.auth.Account;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
@@ -68,6 +69,7 @@ import org.carrel.port.ServiceLauncher;
 import org.carrel.port.Troubles;
 import org.carrel.port.UsageReports;
 import org.carrel.port.ViewBoard;
+import org.carrel.port.WrittenFiles;
 import org.carrel.support.CourseHouse;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FakeNode;
@@ -87,6 +89,7 @@ public final class ApiHouse implements TokenDesk, Passwords, ConfirmationDesk, C
 
     public final FakeAgent agent = FakeAgent.withApps();
     public final Api api;
+    int writtenBytes = 10;
     final QuotaGrants grants = new GrantStore(Stores.map(GrantStore.TYPE), Accounts.BY_NAME);
 
     final List<Audit.Entry> audited = new CopyOnWriteArrayList<>();
@@ -181,6 +184,23 @@ public final class ApiHouse implements TokenDesk, Passwords, ConfirmationDesk, C
     private Node at(NodeName name) {
         boolean silent = !name.equals(FakeAgent.NODE);
         return new FakeNode() {
+            @Override
+            public WrittenFiles writtenFiles() {
+                return new WrittenFiles() {
+                    @Override
+                    public List<WrittenFilesInfo.Report> reports(String app, Instant before) {
+                        var files = List.of(new WrittenFilesInfo.WrittenFile("answers.csv", 10));
+                        return List.of(new WrittenFilesInfo.Report(
+                                "a".repeat(SessionId.LENGTH), "ada", FakeAgent.NOW, files, 1, 1, null));
+                    }
+
+                    @Override
+                    public byte[] piece(String app, SessionId session, long offset) {
+                        return new byte[Math.clamp(writtenBytes - offset, 0, PIECE_BYTES)];
+                    }
+                };
+            }
+
             @Override
             public void drain(boolean on) throws IOException, InterruptedException {
                 if (silent) super.drain(on);

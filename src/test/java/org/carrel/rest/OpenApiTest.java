@@ -221,6 +221,7 @@ class OpenApiTest {
     }
 
     private String pathOf(Route route) {
+        if (route.id().equals("getWrittenFiles")) return ApiWords.APPS + "/faithful/written-files/n1/" + session;
         boolean pool = route.path().text().startsWith(ApiWords.POOLS);
         String node = pool ? "rstudio" : route.id().equals("forgetNode") ? "n7" : "n1";
         String path = route.path()

@@ -32,6 +32,7 @@ import org.carrel.port.PublishDesk;
 import org.carrel.port.ReplicaDesk;
 import org.carrel.port.ServiceStatus;
 import org.carrel.port.SharingAnswer;
+import org.carrel.port.WrittenFiles;
 
 /// A node that answers nothing but what a test overrides.
 public class FakeNode implements Node {
@@ -71,6 +72,11 @@ public class FakeNode implements Node {
 
     @Override
     public List<String> log(SessionId id, int lines) throws IOException, InterruptedException {
+        throw silent();
+    }
+
+    @Override
+    public WrittenFiles writtenFiles() throws IOException {
         throw silent();
     }
 

@@ -188,7 +188,9 @@ final class PortalStandIn implements AutoCloseable {
             case "sessions" -> parts.size() == 1 ? new Items<>(samples.sessions()) : one(parts.get(1));
             default -> Map.of();
         };
-        if (path.endsWith("/logs")) send(exchange, 200, "text/plain; charset=utf-8", samples.log());
+        if (path.endsWith("/written-files"))
+            send(exchange, 200, "application/json", "{\"items\":[],\"unreachable\":[]}");
+        else if (path.endsWith("/logs")) send(exchange, 200, "text/plain; charset=utf-8", samples.log());
         else send(exchange, 200, "application/json", Json.text(found));
         answered.add(parts.getFirst());
     }

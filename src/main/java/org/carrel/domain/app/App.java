@@ -11,6 +11,7 @@ import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.machine.Resources;
+import org.carrel.domain.user.Owner;
 
 /// A catalogue entry users may start.
 /// @param title        shown to users, 1 to 80 characters
@@ -188,6 +189,14 @@ public record App(
 
     public App starting(StartMode other) {
         return launched(launching.by(other));
+    }
+
+    /// The owner of the app's lasting directory. A published app's name can pass to another publisher, but its GUID
+    /// cannot.
+    public Optional<Owner> storage() {
+        if (!launching.hosting().storage()) return Optional.empty();
+        return Optional.of(
+                Owner.Role.STORAGE.of(launching.published().map(Published::guid).orElse(id.value())));
     }
 
     public boolean isContained() {

@@ -19,10 +19,18 @@ public record Launching(
         Optional<Container> container,
         Optional<Long> memoryLimit,
         int cpuLimit,
-        Optional<Published> published) {
+        Optional<Published> published,
+        Hosting hosting) {
     public static final int SEATS_MOST = 1000;
     public static final Launching ORDINARY = new Launching(
-            StartMode.ORDINARY, Optional.empty(), 1, Optional.empty(), Optional.empty(), 0, Optional.empty());
+            StartMode.ORDINARY,
+            Optional.empty(),
+            1,
+            Optional.empty(),
+            Optional.empty(),
+            0,
+            Optional.empty(),
+            Hosting.DEFAULT);
 
     public Launching {
         require(
@@ -32,30 +40,34 @@ public record Launching(
     }
 
     public Launching by(StartMode other) {
-        return new Launching(other, warm, seats, container, memoryLimit, cpuLimit, published);
+        return new Launching(other, warm, seats, container, memoryLimit, cpuLimit, published, hosting);
     }
 
     public Launching with(Warm other) {
-        return new Launching(start, Optional.of(other), seats, container, memoryLimit, cpuLimit, published);
+        return new Launching(start, Optional.of(other), seats, container, memoryLimit, cpuLimit, published, hosting);
     }
 
     public Launching withSeats(int other) {
-        return new Launching(start, warm, other, container, memoryLimit, cpuLimit, published);
+        return new Launching(start, warm, other, container, memoryLimit, cpuLimit, published, hosting);
     }
 
     public Launching in(Container other) {
-        return new Launching(start, warm, seats, Optional.of(other), memoryLimit, cpuLimit, published);
+        return new Launching(start, warm, seats, Optional.of(other), memoryLimit, cpuLimit, published, hosting);
     }
 
     public Launching withMemoryLimit(long other) {
-        return new Launching(start, warm, seats, container, Optional.of(other), cpuLimit, published);
+        return new Launching(start, warm, seats, container, Optional.of(other), cpuLimit, published, hosting);
     }
 
     public Launching withCpuLimit(int millis) {
-        return new Launching(start, warm, seats, container, memoryLimit, millis, published);
+        return new Launching(start, warm, seats, container, memoryLimit, millis, published, hosting);
     }
 
     public Launching of(Published other) {
-        return new Launching(start, warm, seats, container, memoryLimit, cpuLimit, Optional.of(other));
+        return new Launching(start, warm, seats, container, memoryLimit, cpuLimit, Optional.of(other), hosting);
+    }
+
+    public Launching with(Hosting other) {
+        return new Launching(start, warm, seats, container, memoryLimit, cpuLimit, published, other);
     }
 }

@@ -14,6 +14,8 @@ public enum KindTrait {
     ATTACHES,
     /// users keep files with it, unless an app says otherwise: it runs where their files are
     KEEPS_FILES,
+    /// its sessions run in a private copy of the app's directory
+    RUNS_IN_WORKING_COPY,
     /// its apps may come in containers; the machine's own programs don't matter then
     FITS_IN_CONTAINERS,
     /// it runs whatever an image holds, where no other kind is named

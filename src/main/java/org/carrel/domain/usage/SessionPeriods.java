@@ -173,7 +173,7 @@ public final class SessionPeriods {
     private static Use used(Session session) {
         if (!(session.owner() instanceof OfApp(var app, var role))) return Use.USED;
         return switch (role) {
-            case SERVICE, SHARED -> Use.USED;
+            case SERVICE, SHARED, STORAGE -> Use.USED;
             case ITSELF, WARM -> Use.WARM;
         };
     }

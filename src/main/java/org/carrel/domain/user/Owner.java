@@ -33,6 +33,8 @@ public sealed interface Owner extends Comparable<Owner> permits UserId, Visitor,
         SERVICE("_service."),
         /// the parents that sessions are forked from, files fetched for the app, machines that nobody has
         ITSELF("_app."),
+        /// the lasting directory of an app with `storage`; owns no sessions
+        STORAGE("_data."),
         /// warm sessions, until users claim them
         WARM("_warm."),
         /// sessions that several users sit in
@@ -80,6 +82,11 @@ public sealed interface Owner extends Comparable<Owner> permits UserId, Visitor,
     @Override
     default int compareTo(Owner other) {
         return value().compareTo(other.value());
+    }
+
+    /// Whether this owner's home is replicated and checked.
+    default boolean hasLastingHome() {
+        return this instanceof UserId || is(Role.STORAGE);
     }
 
     default boolean is(Role role) {

@@ -316,6 +316,8 @@ final class LocalProcessControl implements ProcessControl {
         signals.kill(identity);
         cgroups.remove(identity.id());
         usage.forget(identity.id());
+        new WrittenFileCollector(apart, gateway)
+                .collect(SessionDirectory.of(directories, identity.id()), identity.uid());
         SessionDirectory.of(directories, identity.id()).empty(identity.uid(), removal);
     }
 

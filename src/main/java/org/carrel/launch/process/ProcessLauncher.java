@@ -2,6 +2,7 @@ package org.carrel.launch.process;
 
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -117,7 +118,7 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
     }
 
     private Optional<AccountId> accountOf(Owner user) {
-        return user instanceof UserId name ? Optional.of(accounts.idOf(name)) : Optional.empty();
+        return accounts.ofHome(user);
     }
 
     private HomeRequest homeOf(Owner user, boolean keepsFiles) {
@@ -233,6 +234,11 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
     @Override
     public Path log(SessionId id) {
         return SessionDirectory.of(directories, id).log();
+    }
+
+    @Override
+    public Optional<Path> writtenFiles(SessionId id) {
+        return Optional.of(SessionDirectory.of(directories, id).written()).filter(Files::exists);
     }
 
     @Override

@@ -23,12 +23,12 @@ import org.carrel.domain.session.SessionId;
 /// | what | owner | mode apart / one uid |
 /// |---|---|---|
 /// | `<box>/` | launcher | 0711 / 0700 |
-/// | `<box>/log`, `<box>/exit` | the unprivileged part of Carrel | 0600 |
+/// | `<box>/log`, `<box>/exit`, `<box>/written` | the unprivileged part of Carrel | 0600 |
 /// | `<box>/tmp/` | session's user | 0700 |
 /// | `<box>/<file>` | session's user | 0400 |
 /// | `<run>/<id>/` | session's user, group of the gateway | 2710 / 0700 |
 record SessionDirectory(Path directory, Path sockets) {
-    static final Set<String> RESERVED = Set.of("log", "exit", "tmp");
+    static final Set<String> RESERVED = Set.of("log", "exit", "tmp", "written");
 
     static final int MODE_SESSION_ONLY = 0700;
     /// the group may pass to the socket; what is made in it gets the group, whatever its maker's groups are
@@ -44,6 +44,10 @@ record SessionDirectory(Path directory, Path sockets) {
 
     Path exit() {
         return directory.resolve("exit");
+    }
+
+    Path written() {
+        return directory.resolve("written");
     }
 
     Path tmp() {
@@ -99,7 +103,7 @@ record SessionDirectory(Path directory, Path sockets) {
 
     /// After `empty`.
     void delete() throws IOException {
-        for (Path path : List.of(tmp(), log(), exit(), directory)) deleteFile(path);
+        for (Path path : List.of(tmp(), log(), exit(), written(), directory)) deleteFile(path);
     }
 
     /// Whose session this is, by the one directory in it that its user owns.
@@ -132,7 +136,7 @@ record SessionDirectory(Path directory, Path sockets) {
         if ((present & 07777) != mode) Files.setAttribute(path, "unix:mode", mode, LinkOption.NOFOLLOW_LINKS);
     }
 
-    private static Path create(Path file, int mode, String content) throws IOException {
+    static Path create(Path file, int mode, String content) throws IOException {
         try (SeekableByteChannel channel = Files.newByteChannel(
                 file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS))) {
             mode(file, mode);

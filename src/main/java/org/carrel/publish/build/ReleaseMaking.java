@@ -6,6 +6,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.config.HostingReader;
+import org.carrel.domain.app.Hosting;
 import org.carrel.domain.publish.Digest;
 import org.carrel.domain.publish.InstalledPackage;
 import org.carrel.domain.publish.Release;
@@ -23,6 +25,7 @@ record ReleaseMaking(ClientManifest manifest, Map<Tool, InstalledTool> tools, Ma
         Digest files = workshop.site().bundle();
         String entry = filesOf(files).entry(mode, manifest.entry());
         requireShinyFiles(filesOf(files));
+        Hosting hosting = mode.isPages() ? Hosting.DEFAULT : hosting(filesOf(files));
         List<InstalledPackage> packages = new ArrayList<>();
         for (InstalledTool tool : tools.values()) packages.addAll(packages(tool));
         List<Digest> archives =
@@ -43,7 +46,20 @@ record ReleaseMaking(ClientManifest manifest, Map<Tool, InstalledTool> tools, Ma
         needed.remove(Tool.QUARTO);
         String builtFor = mode.isPages() || archives.isEmpty() ? "" : system.name();
         return new Release(
-                files, workshop.files().list(packages), new ReleaseRuntime(mode, entry, needed, builtFor).words());
+                files,
+                workshop.files().list(packages),
+                hosting.addedTo(new ReleaseRuntime(mode, entry, needed, builtFor).words()));
+    }
+
+    private Hosting hosting(BundleFiles files) throws PublishRefusal {
+        try {
+            Hosting hosting = HostingReader.ofBundle(files.top());
+            if (hosting.storage())
+                workshop.log().say("The app has storage: its sessions share the directory CARREL_DATA_DIR.");
+            return hosting;
+        } catch (IllegalArgumentException invalid) {
+            throw new PublishRefusal(400, String.valueOf(invalid.getMessage()));
+        }
     }
 
     /// Before an hour goes into packages.

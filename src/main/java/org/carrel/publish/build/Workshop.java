@@ -12,6 +12,7 @@ import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.publish.Digest;
 import org.carrel.domain.publish.PublishingRules;
+import org.carrel.domain.publish.Variables;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Visitor;
 import org.carrel.launch.Errands;
@@ -104,6 +105,6 @@ record Workshop(
                 endpoint,
                 Map.of(),
                 new ResourceLimits(CPU_SHARE, 0, rules.buildMemoryBytes()));
-        return HiddenStart.of(spec, step.isTrusted() ? site.secrets() : Map.of(), box);
+        return HiddenStart.of(spec, step.isTrusted() ? Variables.withDefaults(site.secrets()) : Map.of(), box);
     }
 }

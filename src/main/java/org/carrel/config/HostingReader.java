@@ -1,0 +1,77 @@
+package org.carrel.config;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.carrel.domain.app.Hosting;
+import org.carrel.domain.app.Launching;
+import org.carrel.domain.app.StartMode;
+
+/// Reads the settings `storage`, `working-copy` and `whole-query` of an app.
+public final class HostingReader {
+    private static final int MAX_SOURCE_BYTES = 1 << 20;
+    private static final List<String> SHINY_SOURCES = List.of("app.R", "global.R", "server.R", "ui.R");
+    private static final Pattern SERVER_BOOKMARKS =
+            Pattern.compile("enableBookmarking\\s*+[=(]\\s*+(store\\s*+=\\s*+)?[\"']server[\"']");
+
+    private HostingReader() {}
+
+    /// Reads the `carrel.yaml` of a published app. Its other settings are for administrators, and are ignored.
+    /// @throws IllegalArgumentException if the file is invalid
+    public static Hosting ofBundle(Path directory) {
+        SettingsReport.Collector findings = new SettingsReport.Collector();
+        Path file = directory.resolve(AppsDirectory.FRAGMENT);
+        SettingsTree.Fields tree = SettingsTree.Fields.empty(SourcePosition.of(AppsDirectory.FRAGMENT));
+        if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
+            tree = YamlTree.file(file, AppsDirectory.FRAGMENT, findings).orElse(tree);
+        Hosting hosting = read(new SectionReader(tree, "", findings), Optional.of(directory), Optional.empty());
+        if (findings.hasErrors())
+            throw new IllegalArgumentException(findings.report().lines().getFirst());
+        return hosting;
+    }
+
+    /// @param conflict another setting of the app that rules out storage
+    static Hosting read(SectionReader section, Optional<Path> directory, Optional<String> conflict) {
+        boolean isRequested = section.flag("storage");
+        if (isRequested) conflict.ifPresent(other -> section.error("storage", "cannot be used with " + other));
+        boolean isImplied = !section.has("storage")
+                && conflict.isEmpty()
+                && directory.filter(HostingReader::hasServerBookmarks).isPresent();
+        return new Hosting(
+                isRequested || isImplied,
+                section.flag("working-copy") || !section.has("working-copy"),
+                section.flag("whole-query"));
+    }
+
+    /// A session with storage must start on the node that has the directory, and with that directory as its home.
+    static Optional<String> conflict(Launching launching, boolean isService, boolean hasUsersFiles) {
+        if (isService) return Optional.of("a service");
+        if (hasUsersFiles) return Optional.of("an app that works with its users' own files");
+        boolean startsAhead =
+                launching.warm().isPresent() || launching.seats() > 1 || launching.start() != StartMode.ORDINARY;
+        return startsAhead ? Optional.of("warm, forked or shared sessions") : Optional.empty();
+    }
+
+    private static boolean hasServerBookmarks(Path directory) {
+        return SHINY_SOURCES.stream()
+                .map(directory::resolve)
+                .filter(Files::isRegularFile)
+                .anyMatch(
+                        file -> SERVER_BOOKMARKS.matcher(withoutComments(file)).find());
+    }
+
+    private static String withoutComments(Path file) {
+        try (InputStream source = Files.newInputStream(file)) {
+            return new String(source.readNBytes(MAX_SOURCE_BYTES), StandardCharsets.UTF_8)
+                    .replaceAll("(?m)(^|\\s)#.*", "");
+        } catch (IOException unreadable) {
+            return ""; // The app's driver reports unreadable files.
+        }
+    }
+}
