@@ -157,8 +157,7 @@ remember <- function(room, message) {
   else if (starts_with(message, '{"reload":')) room$joinable <- FALSE
 }
 
-# Recent Shiny versions reject an output's progress messages unless the page has seen all earlier ones
-# (outputProgress.ts).
+# A page that has joined later does not track the progress of outputs (acceptReplayedOutputs in mirror.js).
 is_for <- function(page, room, message) {
   if (starts_with(message, '{"response":')) return(identical(page, room$sender))
   is.null(page$joined) || !starts_with(message, c('{"recalculating":', '{"progress":{"type":"binding"'))

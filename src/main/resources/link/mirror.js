@@ -66,6 +66,7 @@
   function setState(next) {
     const takesOver = next.leads && !state.leads;
     state = next;
+    if (!state.leads && !page.Shiny.shinyapp.config) acceptReplayedOutputs();
     document.documentElement.dataset.carrelRole = state.shared ? state.role : "alone";
     document.documentElement.toggleAttribute("data-carrel-follows", !state.leads);
     document.documentElement.toggleAttribute("data-carrel-waits", Boolean(state.waits));
@@ -74,6 +75,14 @@
     if (!takesOver) return;
     const { shinyapp } = page.Shiny;
     shinyapp.sendInput(Object.fromEntries(Object.entries(shinyapp.$inputValues).filter(([name]) => /^\.clientdata_(output_|pixelratio)/.test(name))));
+  }
+
+  /** Recent Shiny versions reject an output's value unless the page has seen its computation (outputProgress.ts). */
+  function acceptReplayedOutputs() {
+    const { $outputProgress, $bindings } = page.Shiny.shinyapp;
+    if (!$outputProgress) return;
+    Object.assign($outputProgress, { updateStateFromMessage: () => {}, isRecalculating: () => false });
+    for (const output of Object.values($bindings)) output.showProgress(false);
   }
 
   /** @param {{ inputs: string, received: number }} message `received` counts this page's messages that R had by then */
