@@ -76,16 +76,18 @@ class PublishedKindsTest {
 
     @Test
     void shiny_with_storage_that_writes_to_its_directory_and_reads_the_config_of_connect() throws Exception {
-        shows("shiny", "", "", Map.of("carrel.yaml", "storage: true\ntitle: ignored\n", "n.txt", "40\n", "app.R", """
+        String app = publish(
+                "shiny", "", Map.of("carrel.yaml", "storage: true\ntitle: ignored\n", "n.txt", "40\n", "app.R", """
                 stopifnot(Sys.getenv("R_CONFIG_ACTIVE") == "rsconnect")
                 cat("2\\n", file = "n.txt", append = TRUE)
                 saveRDS(1, file.path(Sys.getenv("CARREL_DATA_DIR"), "kept.rds"))
                 shiny::shinyApp(shiny::p("sum", sum(scan("n.txt"))), function(input, output) {})
                 """));
+        opensOne(app, "", page -> page.getByText("sum 42").waitFor());
         assertThat(carrel.state().resolve("n/homes")).isDirectoryRecursivelyContaining("glob:**/_data.*/kept.rds");
         Await.until(
                 "the publisher sees the file",
-                () -> carrel.get("ada", "/api/v1/apps/shiny-3/written-files")
+                () -> carrel.get("ada", "/api/v1/apps/" + app + "/written-files")
                         .toString()
                         .contains("n.txt"));
     }
