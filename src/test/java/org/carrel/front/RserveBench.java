@@ -108,6 +108,7 @@ final class RserveBench implements AutoCloseable {
                 like.maxLife(),
                 like.stall(),
                 like.grace(),
+                Optional.empty(),
                 Optional.empty());
         App same = app(kind, 1, rules);
         Fronts other = new Fronts(
