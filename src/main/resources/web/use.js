@@ -6,7 +6,6 @@ import { showLog, toast } from "./frame.js";
 import { isLive, isPersons, isSilent, isTrial, previewOf } from "./session.js";
 import { stateChip, whose } from "./whose.js";
 import { ago, at, n, t } from "./words.js";
-import { writtenFiles } from "./writtenfiles.js";
 
 /** @typedef {Record<string, any>} Session as the API shows one */
 /** @typedef {(session: Session) => Node | false} Action a button for the row of a running session */
@@ -35,7 +34,7 @@ export function appUse(action) {
   const present = h("section", { "aria-labelledby": "present" });
   const failed = h("section", { "aria-labelledby": "failed", hidden: true });
   const history = h("a", {}, t("app.history"));
-  const written = writtenFiles();
+  const written = h("section", { "aria-labelledby": "written", hidden: true });
 
   /**
    * @param {string} app
@@ -47,7 +46,10 @@ export function appUse(action) {
     const [sessions, { items }] = await Promise.all([list(`/sessions?${wanted}&all=true`), get(`/history?${wanted}&all=true&most=${MOST}`)]);
     const live = sessions.filter(isLive);
     show(live, items.filter(isUse), items.length === MOST);
-    await written.load(app);
+    const path = `/apps/${encodeURIComponent(app)}/written-files`;
+    const files = await get(path);
+    written.hidden = files.items.length === 0;
+    if (!written.hidden) await (await import("./writtenfiles.js")).showWrittenFiles(written, path, files);
     return live.filter(isUse);
   }
 
@@ -69,7 +71,7 @@ export function appUse(action) {
     fill(failed, h("h2", { id: "failed" }, t("app.failed")), h("ul.troubles", {}, failures.slice(0, FAILURES_SHOWN).map(failure)));
   }
 
-  return { summary, parts: [present, failed, written.section, h("p", {}, history)], load };
+  return { summary, parts: [present, failed, written, h("p", {}, history)], load };
 }
 
 /** @param {Session} session */

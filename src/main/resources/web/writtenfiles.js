@@ -11,34 +11,31 @@ import { at, bytes, t } from "./words.js";
 const PIECE_BYTES = 2 * 1024 * 1024;
 const SAVE_MS = 60_000; // for the browser to save a file
 
-export function writtenFiles() {
-  const section = h("section", { "aria-labelledby": "written", hidden: true });
-  /** @type {string | undefined} */
-  let before;
+/** @type {string | undefined} set while the user looks at older sessions */
+let before;
 
-  /** @param {string} app */
-  async function load(app) {
-    const query = before ? `?before=${encodeURIComponent(before)}` : "";
-    const { items, unreachable, older } = await get(`/apps/${encodeURIComponent(app)}/written-files${query}`);
-    const turn = (/** @type {string} */ label, /** @type {string | undefined} */ time) => {
-      const onclick = () => {
-        before = time;
-        load(app);
-      };
-      return h("button.plain", { key: `${label}${time}`, type: "button", onclick }, label);
+/**
+ * @param {HTMLElement} section
+ * @param {string} path of the resource
+ * @param {{ items: Report[], unreachable: string[], older?: string }} newest its first page
+ */
+export async function showWrittenFiles(section, path, newest) {
+  const { items, unreachable, older } = before ? await get(`${path}?before=${encodeURIComponent(before)}`) : newest;
+  const turn = (/** @type {string} */ label, /** @type {string | undefined} */ time) => {
+    const onclick = () => {
+      before = time;
+      showWrittenFiles(section, path, newest);
     };
-    section.hidden = items.length === 0 && !before;
-    fill(
-      section,
-      h("h2", { id: "written" }, t("app.written")),
-      h("p.soft", {}, t("app.written.about")),
-      h("p.soft", { hidden: unreachable.length === 0 }, t("app.written.unreachable", { nodes: unreachable.join(", ") })),
-      h("ul.troubles", {}, items.map(report)),
-      h("div.row", {}, before && turn(t("app.written.newest"), undefined), older && turn(t("app.written.older"), older)),
-    );
-  }
-
-  return { section, load };
+    return h("button.plain", { key: `${label}${time}`, type: "button", onclick }, label);
+  };
+  fill(
+    section,
+    h("h2", { id: "written" }, t("app.written")),
+    h("p.soft", {}, t("app.written.about")),
+    h("p.soft", { hidden: unreachable.length === 0 }, t("app.written.unreachable", { nodes: unreachable.join(", ") })),
+    h("ul.troubles", {}, items.map(report)),
+    h("div.row", {}, before && turn(t("app.written.newest"), undefined), older && turn(t("app.written.older"), older)),
+  );
 }
 
 /**
