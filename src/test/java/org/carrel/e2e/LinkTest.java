@@ -101,6 +101,7 @@ class LinkTest {
                 assertThat(page.locator("#total")).hasText(Integer.toString(clicks), within());
                 if (uploads > 0)
                     assertThat(page.locator("#got")).hasText(uploads + " " + UPLOAD + " " + digest, within());
+                awaitTicks(page, ticks);
                 assertThat(page.locator("#tick")).hasText(Integer.toString(ticks), within());
                 assertThat(page.evaluate("() => window.ticks"))
                         .as(what)
@@ -192,6 +193,12 @@ class LinkTest {
     private static long lastEvent(Page page) {
         return ((Number) page.evaluate("() => window.links.filter((l) => l.state === 'resumed').at(-1).at"))
                 .longValue();
+    }
+
+    /// The timeout applies to each step, because the time for a whole burst depends on the CPU share that R gets.
+    private static void awaitTicks(Page page, int ticks) {
+        for (int count = Math.max(0, ticks - BURST); count <= ticks; count += BURST / 20)
+            page.waitForFunction("count => window.ticks.length > count", count, patience());
     }
 
     private static Page.WaitForFunctionOptions patience() {
