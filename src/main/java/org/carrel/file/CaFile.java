@@ -3,6 +3,7 @@ package org.carrel.file;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -15,6 +16,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
@@ -39,11 +42,32 @@ public final class CaFile {
     public static SSLContext trusting(Optional<Path> authorities) throws IOException {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, authorities.isPresent() ? managersOf(read(authorities.get())) : ofMachine(), null);
+            if (authorities.isPresent()) context.init(null, managersOf(read(authorities.get())), null);
+            else context.init(clientKeys(), ofMachine(), null);
             return context;
         } catch (GeneralSecurityException unusable) {
             throw new IOException(
                     authorities.map(file -> file + " cannot be used: ").orElse("") + unusable.getMessage(), unusable);
+        }
+    }
+
+    /// The client certificate that an administrator has given to Java, which Java's default context would send.
+    private static KeyManager[] clientKeys() throws GeneralSecurityException, IOException {
+        Path file = Path.of(System.getProperty("javax.net.ssl.keyStore", ""));
+        if (!Files.isRegularFile(file)) return new KeyManager[0];
+        char[] password =
+                System.getProperty("javax.net.ssl.keyStorePassword", "").toCharArray();
+        KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        keys.init(KeyStore.getInstance(file.toFile(), password), password);
+        return keys.getKeyManagers();
+    }
+
+    /// For libraries that use Java's default context.
+    public static void useMachineByDefault() {
+        try {
+            SSLContext.setDefault(trusting(Optional.empty()));
+        } catch (IOException unusable) {
+            throw new UncheckedIOException(unusable);
         }
     }
 

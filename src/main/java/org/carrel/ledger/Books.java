@@ -11,6 +11,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import org.carrel.file.CaFile;
 import org.carrel.file.WriteFault;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.sqlite.SQLiteConfig;
@@ -181,6 +182,8 @@ public interface Books {
             source.setLoginTimeout(PATIENCE_SECONDS);
             source.setSocketTimeout(ANSWER_SECONDS);
             source.setApplicationName("carrel");
+            // This factory uses Java's default trust store, which the packaged runtime does not have.
+            if (url.contains("DefaultJavaSSLFactory")) CaFile.useMachineByDefault();
         }
 
         @Override
