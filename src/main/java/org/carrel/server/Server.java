@@ -254,7 +254,7 @@ public final class Server implements AutoCloseable {
                     users,
                     Stream.concat(
                                     Stream.of(new FileAuthenticator(
-                                            usersFile, register::byPassword, desk::signsInByRedirect)),
+                                            usersFile, register::byPassword, desk::mustSignInAtProvider)),
                                     directories.stream())
                             .toList(),
                     enrolments,

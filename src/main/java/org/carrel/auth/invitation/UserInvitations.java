@@ -120,7 +120,7 @@ public final class UserInvitations {
 
     /// Whether accepting an invitation also signs this user in.
     public boolean signsIn(UserId user) {
-        return !users.signsInByRedirect(user);
+        return !users.mustSignInAtProvider(user);
     }
 
     private Outcome said(UserDesk.Outcome outcome) {

@@ -98,14 +98,15 @@ final class TokenEndpoint {
     }
 
     /// @param subject whose it must be
-    /// @return nothing if the provider has no userinfo endpoint, or if that endpoint does not accept the token
+    /// @return nothing if the provider has no userinfo endpoint, or if the token is for another API
     Map<String, Object> userInfo(OIDCProviderMetadata provider, AccessToken access, String subject) throws IOException {
         if (provider.getUserInfoEndpointURI() == null) return Map.of();
         HTTPResponse answer = new UserInfoRequest(provider.getUserInfoEndpointURI(), access)
                 .toHTTPRequest()
                 .send(http);
         // Entra ID's endpoint is part of Microsoft Graph, which refuses access tokens for other APIs.
-        if (answer.getStatusCode() == 401 || answer.getStatusCode() == 403) return Map.of();
+        if (answer.getStatusCode() == 401 && String.valueOf(answer.getBody()).contains("InvalidAuthenticationToken"))
+            return Map.of();
         try {
             UserInfoResponse told = UserInfoResponse.parse(answer);
             if (!told.indicatesSuccess())

@@ -142,17 +142,21 @@ public final class UserDesk {
     }
 
     /// Whether a password must not sign this user in, because that would bypass the provider's rules (ADR 61).
-    public boolean signsInByRedirect(UserId name) {
-        return file.find(name).isEmpty()
-                && user(name)
-                        .flatMap(RegisteredUser::subject)
-                        .filter(it -> redirecting.contains(it.provider()))
-                        .isPresent();
+    /// This includes providers that are missing from this node's settings.
+    public boolean mustSignInAtProvider(UserId name) {
+        return providerOf(name).filter(provider -> !proxies.contains(provider)).isPresent();
+    }
+
+    private Optional<ProviderId> providerOf(UserId name) {
+        return user(name)
+                .filter(_ -> file.find(name).isEmpty())
+                .flatMap(RegisteredUser::subject)
+                .map(Subject::provider);
     }
 
     /// Whether this user is sent to the provider to re-authenticate, rather than asked for a password.
     public boolean confirmsByRedirect(UserId name) {
-        return signsInByRedirect(name)
+        return providerOf(name).filter(redirecting::contains).isPresent()
                 && user(name).flatMap(it -> it.administered().passwordHash()).isEmpty();
     }
 

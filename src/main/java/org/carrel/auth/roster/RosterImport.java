@@ -104,13 +104,22 @@ public final class RosterImport {
 
     private Step update(Person person, RegisteredUser user) {
         UserProfile stored = users.profiles().of(user.id());
-        UserProfile profile = person.profile().or(stored);
         Set<String> groups = groupsOf(person);
+        // The invitation is mailed to the stored address, so a namesake's address would hand over the account.
+        boolean isUnverified = user.isInvited()
+                && stored.email().isEmpty()
+                && !person.profile().email().isEmpty()
+                && !sharesIdentifier(person.profile(), stored)
+                && !groups.containsAll(user.administered().groups());
+        UserProfile profile = isUnverified ? stored : person.profile().or(stored);
         groups.addAll(user.administered().groups());
         boolean same = groups.equals(user.administered().groups()) && profile.equals(stored);
         List<String> notes = new ArrayList<>(person.notes());
         if (!user.isActive() && !user.mustSignInAgain()) notes.add("this user is disabled");
-        if (profile.contradicts(stored)) notes.add("replaces the stored details (" + stored.describe() + ")");
+        if (isUnverified)
+            notes.add(
+                    "an invited user with other groups already has this name, so the email address is not used; check that this is the same person");
+        else if (profile.contradicts(stored)) notes.add("replaces the stored details (" + stored.describe() + ")");
         else if (!same && person.derived() && !sharesIdentifier(person.profile(), stored))
             notes.add("matched to an existing user by name only; check that this is the same person");
         Step step = new Step(person, user.user(), same ? What.SAME : What.CHANGED, groups, profile, notes);

@@ -136,6 +136,8 @@ class OidcRecipesTest {
                 .isInstanceOfSatisfying(
                         Verdict.Vouched.class,
                         user -> assertThat(user.claims().groups()).contains(Set.of()));
+        server.userInfo = Map.of("error", "invalid_token");
+        assertThat(signIn(false)).isInstanceOf(Verdict.Unreachable.class);
         server.userInfoStatus = 503;
         assertThat(signIn(false)).isInstanceOf(Verdict.Unreachable.class);
     }

@@ -89,6 +89,12 @@ class UserRegisterTest {
     }
 
     @Test
+    void a_password_does_not_sign_in_the_user_of_a_provider_that_is_missing_from_the_settings() throws Exception {
+        enrol(claims("1", "ada"));
+        assertThat(desk().mustSignInAtProvider(ADA)).isTrue();
+    }
+
+    @Test
     void a_new_name_at_the_provider_makes_no_new_user() throws Exception {
         enrol(claims("1", "ada"));
         assertThat(enrol(claims("1", "ada.married@lab.example")))

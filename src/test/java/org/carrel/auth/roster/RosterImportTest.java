@@ -46,6 +46,16 @@ class RosterImportTest {
     }
 
     @Test
+    void a_namesakes_address_is_not_stored_for_an_invited_user_with_other_groups() throws Exception {
+        users.add(JO, Optional.empty(), Set.of("teachers"));
+        for (int attempt = 0; attempt < 2; attempt++) {
+            Step step = importOne(FIRST);
+            assertThat(step.profile().email()).isEmpty();
+            assertThat(step.notes().getFirst()).contains("the email address is not used");
+        }
+    }
+
+    @Test
     void a_known_address_finds_its_user_instead_of_creating_a_second_one() throws Exception {
         importOne("user,email\nji7,J.Ito@uni.example");
         assertThat(importOne(FIRST).user()).isEqualTo(new UserId("ji7"));
