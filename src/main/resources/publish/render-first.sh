@@ -7,6 +7,10 @@ shift
 mkdir "$TMPDIR/result"
 # Sessions that render in the same directory would overwrite each other's files.
 if [ -z "${CARREL_WORKING_COPY:-}" ]; then
+    if [ "$(du -sLm --exclude=.git --exclude=.venv --exclude=venv . 2>/dev/null | cut -f1)" -gt 1024 ]; then
+        echo "Error: the document's directory is larger than 1 GiB; move the data out of it and use absolute paths" >&2
+        exit 1
+    fi
     mkdir "$TMPDIR/sources"
     tar --create --dereference --ignore-failed-read --mode=u+w --exclude-vcs --exclude-tag-all=pyvenv.cfg --file - . |
         tar --extract --directory "$TMPDIR/sources" --file -

@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.carrel.bundle.DirectoryManifest;
 import org.carrel.config.AppReader.Given;
@@ -27,15 +28,18 @@ import org.carrel.port.ShinyFiles;
 /// `carrel.yaml` holds its settings. An error in one directory does not affect the others.
 final class AppsDirectory {
     static final String FRAGMENT = "carrel.yaml";
+    private static final Pattern SET_ASIDE = Pattern.compile("(?i).*(~|\\.(old|bak|backup|orig|off|disabled))");
     private static final int LOOKED_AT_MOST = 1_000;
 
     private final Path directory;
+    private final List<App> configured;
     private final AppKinds kinds;
     private final HostClaims hosts;
     private final ContainerReader containers;
 
     AppsDirectory(Settings settings, AppKinds kinds) {
         this.directory = settings.appsDirectory();
+        this.configured = settings.apps();
         this.kinds = kinds;
         this.hosts = HostClaims.of(settings);
         this.containers = ContainerReader.of(settings.node().docker().images());
@@ -54,8 +58,16 @@ final class AppsDirectory {
                 .sorted(Comparator.comparing(
                         child -> !AppId.isWellFormed(child.getFileName().toString())))
                 .toList();
+        List<Path> inUse = configured.stream()
+                .flatMap(app -> app.directory().stream())
+                .map(path -> realPath(Path.of(path)))
+                .toList();
         for (Path child : children) {
             String name = child.getFileName().toString();
+            if (SET_ASIDE.matcher(name).matches()) continue;
+            // A second app with the same files would bypass the `users` and `groups` of the configured app.
+            Path real = realPath(child);
+            if (inUse.stream().anyMatch(path -> path.startsWith(real)) && !isExplicitApp(child)) continue;
             if (!looksLikeAnApp(child)) {
                 findings.warning(
                         SourcePosition.of(child.toString()),
@@ -181,6 +193,23 @@ final class AppsDirectory {
         } catch (IOException | UnsupportedOperationException unknown) {
             // reading it will say more
         }
+    }
+
+    private static Path realPath(Path path) {
+        try {
+            return path.toRealPath();
+        } catch (IOException missing) {
+            return path;
+        }
+    }
+
+    /// Released versions serve these directories even if a configured app uses them too.
+    private static boolean isExplicitApp(Path child) {
+        ShinyFiles.Kind kind = ShinyFiles.in(child).kind();
+        return AppId.isWellFormed(child.getFileName().toString())
+                && (kind == ShinyFiles.Kind.CODE
+                        || kind == ShinyFiles.Kind.DOCUMENT
+                        || Files.exists(child.resolve(FRAGMENT)));
     }
 
     private static boolean looksLikeAnApp(Path child) {

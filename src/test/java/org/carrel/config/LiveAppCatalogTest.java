@@ -285,6 +285,14 @@ class LiveAppCatalogTest {
     }
 
     @Test
+    void neither_the_files_of_a_restricted_app_nor_an_old_copy_become_an_app_for_everybody() {
+        written().file(directory.resolve("apps/salary-dash/main.py"), "import streamlit");
+        written().file("apps: {salary: {kind: web, path: apps/salary-dash, command: [serve], groups: [hr]}}");
+        shiny("report.old");
+        assertThat(ids(open())).containsExactly("salary");
+    }
+
+    @Test
     void other_frameworks_become_web_apps_but_shared_files_do_not() throws Exception {
         written().file("log: plain");
         for (String file : List.of("a/README.Rmd", "b/report.html", "c/server.R", "d/main.py", "e/plumber.R"))
