@@ -122,10 +122,7 @@ final class Adoption {
             if (!bound.equals(stored)) SharingFile.write(directory, bound);
         } catch (IOException e) {
             log.warn(
-                    "could not save the account IDs of the users with"
-                            + " whom a session is shared session={} cause={}",
-                    id,
-                    e.toString());
+                    "could not save the account IDs of a session's participants session={} cause={}", id, e.toString());
         }
         return bound;
     }

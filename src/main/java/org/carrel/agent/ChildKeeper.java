@@ -131,8 +131,8 @@ public final class ChildKeeper implements AutoCloseable {
             String said = String.valueOf(untold.getMessage());
             if (!said.equals(trouble))
                 log.warn(
-                        "could not list open client connections, so Carrel cannot stop computations"
-                                + " whose clients have disconnected cause=\"{}\" next=\"modprobe unix_diag\"",
+                        "could not list open client connections, so computations will keep running after their"
+                                + " clients disconnect cause=\"{}\" next=\"modprobe unix_diag\"",
                         said);
             trouble = said;
         }

@@ -134,17 +134,17 @@ final class Journal {
                     Files.readString(epochFile, StandardCharsets.US_ASCII).trim());
         } catch (NoSuchFileException e) {
             log.info(
-                    "this node's restart counter file was not found, so Carrel"
-                            + " assumes that the node is starting for the first time file={}",
+                    "assuming that this node is starting for the first time, because its restart counter was not"
+                            + " found file={}",
                     epochFile);
         } catch (IOException | NumberFormatException e) {
-            log.warn("could not read this node's restart counter file file={} cause={}", epochFile, e.toString());
+            log.warn("could not read this node's restart counter file={} cause={}", epochFile, e.toString());
         }
         try {
             AtomicFile.replace(epochFile, Long.toString(before + 1).getBytes(StandardCharsets.US_ASCII));
         } catch (IOException e) {
             unwritten.accept(e);
-            log.warn("could not write this node's restart counter file file={} cause={}", epochFile, e.toString());
+            log.warn("could not write this node's restart counter file={} cause={}", epochFile, e.toString());
         }
         return before + 1;
     }

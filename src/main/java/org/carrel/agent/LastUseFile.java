@@ -50,7 +50,7 @@ record LastUseFile(Duration sinceInput, Duration sinceBusy) {
             Files.writeString(fresh, text(), StandardCharsets.US_ASCII);
             Files.move(fresh, directory.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException full) {
-            log.debug("use of a session not noted file={} cause={}", fresh, full.toString());
+            log.debug("could not save the time when a session was last used file={} cause={}", fresh, full.toString());
         }
     }
 

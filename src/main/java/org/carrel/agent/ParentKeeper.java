@@ -149,15 +149,13 @@ final class ParentKeeper implements Troubles, AutoCloseable {
     @Override
     public List<Trouble> present() {
         List<Trouble> all = new ArrayList<>();
-        attempts.forEach(
-                (app, attempt) -> attempt.refusal()
-                        .ifPresent(
-                                why -> all.add(
-                                        new Trouble(
-                                                "fork",
-                                                "sessions of " + app + " start without forking, because " + why,
-                                                "change the app so that it opens connections in its server function or in onStart, not"
-                                                        + " while the app is loading. Alternatively, set `start: ordinary` to turn off forking"))));
+        attempts.forEach((app, attempt) -> attempt.refusal()
+                .ifPresent(why -> all.add(new Trouble(
+                        "fork",
+                        "sessions of " + app + " start without forking, because " + why,
+                        "the app must not open connections while it loads; open them in its"
+                                + " server function or in onStart. Alternatively, set"
+                                + " `start: ordinary` to turn off forking"))));
         return all.stream().limit(Troubles.MOST).toList();
     }
 

@@ -165,7 +165,7 @@ final class SessionMonitor implements AutoCloseable {
         try {
             questions.invokeAll(looks, GLANCE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closing) {
-            log.debug("no look at warm sessions, the agent closes app={}", app);
+            log.debug("skipped checking warm sessions, because the agent is shutting down app={}", app);
         }
     }
 
@@ -225,7 +225,7 @@ final class SessionMonitor implements AutoCloseable {
         } catch (IOException e) {
             // it can't tell: its CPU decides
             log.debug(
-                    "kind can't tell whether it works session={} cause={}",
+                    "could not check whether a session is busy session={} cause={}",
                     one.session().id(),
                     e.toString());
             return false;

@@ -188,7 +188,10 @@ final class SessionStop {
 
     /// A launch that came too late.
     void discard(SessionId id, Workload workload) throws InterruptedException {
-        log.warn("killing a session's process or container, because it started too late session={}", id);
+        log.warn(
+                "killing a session's process or container, because it started after the launch was abandoned"
+                        + " session={}",
+                id);
         signal(workload.handle(), Signal.KILL);
         endsWithin(KILL_PATIENCE, workload.handle());
         clean(id, workload.handle());
@@ -305,7 +308,7 @@ final class SessionStop {
             for (Path file : files) Files.deleteIfExists(file);
             Files.deleteIfExists(directory);
         } catch (NotDirectoryException e) {
-            log.warn("a session's socket directory is not a directory session={} path={}", id, directory);
+            log.warn("found a file where a session's socket directory should be session={} path={}", id, directory);
         } catch (IOException e) {
             log.warn("could not remove socket session={} cause={}", id, e.toString());
         }

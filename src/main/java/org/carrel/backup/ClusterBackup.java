@@ -144,8 +144,7 @@ public final class ClusterBackup implements BackupCalendar.Writer {
                 if (other.state() == OtherNode.State.UNREACHABLE) reportNode(other.name(), "the node is unreachable");
                 else if (!names.contains(other.name())) names.add(other.name());
             for (String name : view.absentNames())
-                reportNode(
-                        new NodeName(name), "the node has not been seen since the node that runs the backup started");
+                reportNode(new NodeName(name), "the node has not been seen since Carrel started");
             Map<NodeName, Content> contents = new LinkedHashMap<>();
             boolean hasSharedHomes = false;
             for (NodeName name : names)

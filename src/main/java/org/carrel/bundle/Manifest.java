@@ -31,8 +31,8 @@ record Manifest(JsonNode json) {
         Manifest manifest = new Manifest(tree(file));
         if (manifest.mode().isEmpty())
             throw new UnpublishableException(
-                    file + " is not a publishing manifest, because it has no metadata.appmode field. Rename"
-                            + " the file, because Carrel reserves the name manifest.json for publishing.");
+                    file + " is not a publishing manifest, because it has no metadata.appmode field. Rename the"
+                            + " file; the name manifest.json is reserved for publishing.");
         return manifest;
     }
 

@@ -84,7 +84,7 @@ public final class BackupFile implements AutoCloseable {
                     .filter(part -> part.startsWith(prefix) && PartNames.isHome(part.substring(prefix.length())))
                     .count();
             out.println(Formatting.clean(node.name() + "  Carrel " + node.version() + ", contains the files of " + homes
-                    + " users and services, settings " + node.settings()));
+                    + " users and services; settings file: " + node.settings()));
         }
     }
 }

@@ -73,7 +73,7 @@ final class LedgerCommand implements Callable<Integer> {
     @Option(
             names = "--app",
             paramLabel = "APP",
-            description = "Report only the usage of this app. If you use --machines, give the name of a pool instead.")
+            description = "Report only the usage of this app. With --machines, this option takes a pool name.")
     Optional<String> app = Optional.empty();
 
     @Option(names = "--machines", description = "Report cloud instance usage instead of session usage.")

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
         name = "nodes",
         description = {
             "List the nodes of the cluster.",
-            "The list shows the cluster as seen by the node that handles the request.",
+            "The information comes from the node that this command connects to.",
             "Use --ansible to print a static inventory for Ansible. For a dynamic inventory, give"
                     + " Ansible the following two-line script, which Ansible calls with --list or --host:",
             "  #!/bin/sh",

@@ -304,9 +304,9 @@ final class PublishedCommand implements Callable<Integer> {
             lines.add("Owners:  " + String.join(", ", now.permissions().owners()));
             lines.add("Open to: " + audience(now.permissions()));
             if (now.heldBack())
-                lines.add("Other users cannot open this app until an administrator marks it as trusted. This"
-                        + " approval is required because the app runs under the same host name and port as the"
-                        + " portal.");
+                lines.add("Other users cannot open this app until an administrator marks it as trusted. The app"
+                        + " shares the portal's host name and port, so it could use the portal with those users'"
+                        + " permissions.");
             return lines;
         }
     }

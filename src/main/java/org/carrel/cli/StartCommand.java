@@ -86,8 +86,8 @@ final class StartCommand implements Callable<Integer> {
 
     @Option(
             names = "--elsewhere",
-            description = "Start a new session on another server when your session's server"
-                    + " is unreachable. The old session may still be running.")
+            description = "If your session's server is unreachable, start a new session on another server. The old"
+                    + " session might still be running.")
     boolean elsewhere;
 
     @Option(names = "--no-wait", description = "Do not wait until the session is ready.")

@@ -491,7 +491,7 @@ final class UserCommand implements Runnable {
                 "",
                 "Examples:",
                 "  carrel user hand-over ada ben",
-                "  carrel user hand-over ada ada   # to the new user with the same name"
+                "  carrel user hand-over ada ada   # from the removed ada to a new user named ada"
             })
     static final class HandOver extends Change {
         @Parameters(index = "0", paramLabel = "REMOVED_USER", description = "Name of the removed user.")

@@ -21,9 +21,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "accounts",
         description = {
-            "List the users whose files are not yet owned by their Linux account. When the"
-                    + " setting `sessions.accounts` maps an existing user to a Linux account, the"
-                    + " user's files are still owned by the uid that Carrel assigned earlier.",
+            "List the users whose files are not yet owned by their Linux account. Mapping a user to a Linux account"
+                    + " in `sessions.accounts` does not change the owner of existing files. Those files keep the"
+                    + " uid that Carrel assigned earlier.",
             "With --adopt, transfer the files of these users to their"
                     + " Linux accounts. Stop the users' sessions first."
         },

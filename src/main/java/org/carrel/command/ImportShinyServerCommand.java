@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Convert a shiny-server.conf to carrel.yaml and print the result.",
             "Lines that cannot be converted are listed on standard error, with suggested"
-                    + " alternatives. Run this command on the machine that has the apps. The command"
+                    + " alternatives. Run this command on the machine where Shiny Server runs. The command"
                     + " searches each `site_dir` directory and creates an entry for each app."
         },
         mixinStandardHelpOptions = true,

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "init",
         description = {
-            "Create the key for a new cluster. The key is a directory that you copy to each node.",
+            "Create the key for a new cluster. The key is stored in a directory, which you copy to each node.",
             "Anyone who has the key can act as any node. An existing key is never overwritten."
         },
         footer = {"", "Example:", "  sudo carrel init --name lab"})

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
         name = "inside",
         description = {
             "Run the Carrel agent on a pool machine. The agent reserves the"
-                    + " machine for one user and tells the pool manager who that user is.",
+                    + " machine for one user and reports the reservation to the pool manager.",
             "This is an internal command, run at boot by the machine's EC2 user data script."
         },
         footer = {

@@ -55,8 +55,8 @@ public final class JoinCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (!Privileges.isRoot())
-            throw new IOException("a cluster node must be started as root, so that sessions"
-                    + " cannot read the node's keys; run: sudo carrel join");
+            throw new IOException("a cluster node must be started as root. Otherwise, sessions would run under"
+                    + " Carrel's own account and could read the node's keys. Run: sudo carrel join");
         KindRegistry plugIns = KindRegistry.ofThisMachine();
         Configuration configuration = Configuration.here(Optional.ofNullable(config), Map.of(), plugIns.traits());
         return switch (configuration.loadToJoin()) {

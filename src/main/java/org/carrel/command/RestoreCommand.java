@@ -107,8 +107,8 @@ public final class RestoreCommand implements Callable<Integer> {
         System.out.println("Restored node " + node.name() + " on this machine, with the files of " + homes.restored()
                 + " users and services.");
         if (homes.kept() > 0)
-            System.out.println(homes.kept() + " home directories already existed on this machine and were not restored,"
-                    + " because sessions may be using them.");
+            System.out.println(homes.kept() + " home directories were not restored, because they already exist on"
+                    + " this machine and might be in use.");
         for (HomeRestore.SetAside directory : homes.setAside())
             System.out.println("Set aside as "
                     + result.homesDirectory().resolve(".aside." + directory.owner() + ".TIME") + ": "

@@ -35,8 +35,8 @@ public final class SimulateCommand implements Callable<Integer> {
     @Option(
             names = "--hours",
             defaultValue = "0",
-            description = "Number of hours of simulated time to run, instead of a fixed number of"
-                    + " clusters and pools. Simulating 500 hours takes about ten minutes on 2 cores.")
+            description = "Simulate this many hours, instead of a fixed number of clusters and pools. Simulating"
+                    + " 500 hours takes about ten minutes on 2 cores.")
     private double hours;
 
     @Option(
@@ -47,8 +47,8 @@ public final class SimulateCommand implements Callable<Integer> {
 
     @Option(
             names = "--table",
-            description = "Print tables that compare session placement strategies,"
-                    + " spare machine strategies, and service wait times.")
+            description = "Print tables that compare strategies for placing sessions and for keeping spare"
+                    + " machines. Also print the wait times for services.")
     private boolean table;
 
     @Override

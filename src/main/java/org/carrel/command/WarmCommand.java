@@ -69,8 +69,8 @@ public final class WarmCommand implements Callable<Integer> {
     @Option(
             names = "--starter",
             paramLabel = "FILE",
-            description = "Create the Java startup cache for the privileged starter instead of the"
-                    + " server. The privileged starter is the helper process that starts sessions.")
+            description = "Create the Java startup cache for the helper process that starts sessions, instead of"
+                    + " for the server.")
     private @Nullable Path starter;
 
     /// @param commands that this program has besides those of the command line

@@ -121,8 +121,8 @@ final class AppReader {
             "tls-port",
             "client-ca");
     private static final Optional<Duration> VISITORS_IDLE = Optional.of(Duration.ofMinutes(15));
-    private static final String PERSONAL = "cannot be used when a volume contains {user}, because the"
-            + " session would start before Carrel knows who the user is";
+    private static final String PERSONAL = "cannot be used when a volume contains {user}, because the volume would"
+            + " be mounted before Carrel knows who the user is";
     private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,127}");
     private static final Pattern SECRET = Pattern.compile("(?i).*(SECRET|PASSWORD|PASSWD|TOKEN|API_?KEY).*");
     private static final Pattern GROUP = Pattern.compile("[A-Za-z0-9_.@-]{1,64}");
@@ -197,8 +197,8 @@ final class AppReader {
         if (section.has("choices") && (service.isPresent() || attachment.isPresent()))
             section.error(
                     "choices",
-                    "cannot be used for a service or for an app with the `rserver` setting, because"
-                            + " Carrel does not start a separate process for each user in those cases");
+                    "cannot be used for a service or for an app with the `rserver` setting. It applies only when"
+                            + " Carrel starts a separate process for each user");
         for (String key : List.of("choices", "gpus"))
             if (section.has(key) && !isOnesOwn)
                 section.error(
@@ -376,7 +376,10 @@ final class AppReader {
             section.error(
                     "start", "can be `" + start.word() + "` only for apps of kind " + kinds.namesWith(KindTrait.FORKS));
         else if (service)
-            section.error("start", "cannot be used for a service, because service replicas are not started on demand");
+            section.error(
+                    "start",
+                    "cannot be used for a service, because a service runs permanently instead of"
+                            + " starting for each user");
         else if (section.has("files") && section.flag("files"))
             section.error(
                     "start",
@@ -461,8 +464,8 @@ final class AppReader {
         if (!section.has("users") && !section.has("groups"))
             section.warning(
                     "tls-port",
-                    "refuses all connections until you set `users` or `groups` for the app. This"
-                            + " restriction is required because a connected client can run any R code");
+                    "refuses all connections until you set `users` or `groups` for the app, because anyone who"
+                            + " connects can run any R code");
         if (clients.isPresent() && !Files.isRegularFile(Path.of(clients.get())))
             section.warning("client-ca", "is not a file: " + clients.get());
         return Optional.of(new FrontRules.Encrypted(port, clients));

@@ -189,7 +189,7 @@ final class AppsDirectory {
                 findings.warning(
                         SourcePosition.of(directory.toString()),
                         "the apps directory is world-writable, so any account on this"
-                                + " machine can add an app that Carrel's users will then run");
+                                + " machine can add an app to Carrel");
         } catch (IOException | UnsupportedOperationException unknown) {
             // reading it will say more
         }

@@ -219,8 +219,8 @@ public final class Check {
         findings.warning(
                 sourcePosition,
                 "apps." + app + " is restricted to " + String.join(", ", named)
-                        + ", but that does not include anyone in the users file. Only administrators can start"
-                        + " the app until an allowed user is added, for example by an identity provider");
+                        + ", but no one in the users file matches. Until a matching user is added (for example, by"
+                        + " an identity provider), only administrators can start the app");
     }
 
     /// Its servers may only be away for a while, so nothing here is an error.

@@ -32,7 +32,7 @@ final class LaunchingReader {
     /// @param command of the app
     Launching read(Launching launching, List<String> command, Map<String, String> environment) {
         Optional<Warm> warm = section.section("warm").flatMap(this::warm);
-        if (section.has("warm")) fits("warm", "cannot start before Carrel knows who the user is");
+        if (section.has("warm")) fits("warm", "need a known user and cannot start in advance");
         int seats = section.number("seats", 1, Launching.SEATS_MOST, 1);
         if (seats > 1) {
             fits("seats", "cannot be shared between users");
@@ -68,7 +68,10 @@ final class LaunchingReader {
                     "can only be used for the app kinds " + kinds.namesWith(KindTrait.STARTS_FOR_ANYBODY)
                             + ", because sessions of other kinds " + why);
         else if (service)
-            section.error(key, "cannot be used for a service, because service replicas are not started on demand");
+            section.error(
+                    key,
+                    "cannot be used for a service, because a service runs permanently instead of"
+                            + " starting for each user");
         else if (section.has("files") && section.flag("files"))
             section.error(key, "cannot be used with `files: true`, because sessions with a home directory " + why);
     }

@@ -133,7 +133,7 @@ public final class PoolEnv {
         yaml.value("listen", "127.0.0.1:" + port.get());
         note(
                 "PORT",
-                "is now reachable only from this machine. The old proxy accepted plain HTTP from any"
+                "is now reachable only from this machine, whereas the old proxy accepted plain HTTP from any"
                         + " machine. For remote access, set up `tls` or a reverse proxy (`trusted-proxies`)");
     }
 
@@ -237,8 +237,8 @@ public final class PoolEnv {
                 aws ecr get-login-password --region %s | docker login --username AWS --password-stdin %s
                 docker run -d --restart always -p 8787:8787 -e DISABLE_AUTH=true %s/rstudio
                 """.formatted(region, registry, registry)
-                + "# Start the Carrel agent if it is installed. It is used when the pool"
-                + " has the agent setting.\nif [ -x /opt/carrel/carrel ]; then\n"
+                + "# Start the Carrel agent if it is installed. Only pools with the agent setting use it.\nif [ -x"
+                + " /opt/carrel/carrel ]; then\n"
                 + PoolReader.USER_DATA.substring(PoolReader.USER_DATA.indexOf('\n') + 1) + "fi\n";
     }
 }

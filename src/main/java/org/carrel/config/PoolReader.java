@@ -81,8 +81,8 @@ final class PoolReader {
             if (agent.isEmpty() && (key.equals("stopped") ? stopped : minFree) > 0)
                 section.error(
                         key,
-                        "requires the Carrel agent, which assigns each machine to a single user."
-                                + " Without the agent, machines can only be launched on demand. To use the"
+                        "requires the Carrel agent on the pool's machines. Without the agent, a machine that was"
+                                + " launched in advance cannot be assigned to a user. To use the"
                                 + " agent, set `agent: 8786` and use an image with Carrel in /opt/carrel");
         if (minFree > max)
             section.error("min-free", "must be at most the value of `max` (" + max + "), not " + minFree);

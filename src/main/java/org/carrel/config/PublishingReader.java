@@ -49,7 +49,7 @@ final class PublishingReader {
         String address = text.startsWith("/") ? "file://" + text : text;
         if (!REPOSITORY.matcher(address).matches())
             throw new IllegalArgumentException(
-                    "must be an absolute path, or a URL. The URL must not contain a user name or password");
+                    "must be an absolute path or a URL. The URL must not contain a user name or password");
         return address.replaceFirst("/+$", "");
     }
 }

@@ -27,10 +27,11 @@ final class ShinyProxyApps {
     static final String GROUP = "one of this user's groups was not imported: group names must"
             + " have 1 to 64 characters (letters, digits and _ . @ -)";
     static final String HEARTBEAT =
-            "heartbeat-timeout was not imported: a session keeps running after the user closes all of"
+            "heartbeat-timeout was not imported. In Carrel, a session keeps running after the user closes all of"
                     + " the app's browser tabs. The session stops after 2 hours without user activity or"
                     + " computation. To change this timeout, set `idle` for the app. Example: idle: 30m";
-    static final String VISITORS_HEARTBEAT = "heartbeat-timeout was not imported: an anonymous visitor's session stops"
+    static final String VISITORS_HEARTBEAT = "heartbeat-timeout was not imported. In Carrel, an anonymous visitor's"
+            + " session stops"
             + " one minute after the visitor closes all of the app's browser tabs. The"
             + " session also stops after 15 minutes of inactivity. To change the"
             + " inactivity timeout, set `idle` for the app. Example: idle: 1h";
@@ -42,7 +43,7 @@ final class ShinyProxyApps {
     private static final Pattern OLD_SETTING = Pattern.compile("#+\\s*(- )?\\s*[\\w.-]+:(\\s.*)?");
     private static final long LEAST_MEMORY = 16L << 20;
 
-    private static final String REGISTRY = "was not imported: run `docker login`, then set"
+    private static final String REGISTRY = "was not imported. To use a private registry, run `docker login`, then set"
             + " node.docker.login to the file that `docker login` writes";
     private static final String PERSONAL =
             "was not imported: the app has a per-user volume, so each user needs a separate container";
@@ -51,7 +52,7 @@ final class ShinyProxyApps {
     private static final Map<String, String> ADVICE = Map.ofEntries(
             Map.entry(
                     "logo-url",
-                    "was not imported: put the image in the `logos` directory next to the new"
+                    "was not imported. To show the logo, put the image in the `logos` directory next to the new"
                             + " settings file. Name the image after the app. Example: 01_hello.png"),
             Map.entry("logo-width", NOT_NEEDED),
             Map.entry("logo-height", NOT_NEEDED),
@@ -65,26 +66,29 @@ final class ShinyProxyApps {
             Map.entry("template-properties", "is not supported"),
             Map.entry(
                     "kubernetes-pod-patches",
-                    "is not supported: pass variables to the container with the `env` setting,"
+                    "is not supported. Instead, pass variables to the container with the `env` setting,"
                             + " and files with `container.volumes`. Do not put secrets in `env`"),
             Map.entry(
                     "container-env-file",
-                    "was not imported: copy the file's variables to the app's `env` setting, except for secrets"),
+                    "was not imported. Copy the file's variables to the app's `env` setting, except for secrets"),
             Map.entry(
                     "container-privileged", "is not supported: containers never run as root or with extra privileges"),
             Map.entry("docker-registry-domain", REGISTRY),
             Map.entry("docker-registry-username", REGISTRY),
             Map.entry("docker-registry-password", REGISTRY),
-            Map.entry("http-headers", "was not imported: apps receive the headers X-SP-UserId and X-SP-UserGroups"),
+            Map.entry(
+                    "http-headers",
+                    "was not imported: Carrel cannot add custom headers. Apps still receive the"
+                            + " headers X-SP-UserId and X-SP-UserGroups"),
             Map.entry("add-default-http-headers", NOT_NEEDED),
             Map.entry("stop-on-logout", "is not supported: sessions keep running after the user signs out"),
             Map.entry("seats-per-container", PERSONAL),
             Map.entry("minimum-seats-available", PERSONAL),
-            Map.entry("allow-container-re-use", "is not supported: a session is never reused for another user"),
+            Map.entry("allow-container-re-use", "is not supported: Carrel never reuses a session for another user"),
             Map.entry(
                     "scale-down-delay",
-                    "is not supported: an unused warm session is replaced"
-                            + " after the time set in warm.ttl (default: 12h)"),
+                    "is not supported. The closest setting is warm.ttl (default: 12h), which sets how long a"
+                            + " pre-started session can stay unused before Carrel replaces it"),
             Map.entry("track-app-url", NOT_NEEDED),
             Map.entry("cache-headers-mode", NOT_NEEDED));
 
@@ -256,9 +260,9 @@ final class ShinyProxyApps {
         if (spec.take("target-path").isPresent())
             notes.add(
                     target,
-                    "`target-path` was not imported: the app receives request paths that start at /. The"
-                            + " public prefix is sent in the X-Forwarded-Prefix header. For an app that ignores this"
-                            + " header, such as Jupyter, set sessions.domain to give each session its own host name");
+                    "`target-path` was not imported. Carrel removes the session's URL prefix from each request and"
+                            + " sends the prefix in the X-Forwarded-Prefix header. If the app ignores this header,"
+                            + " as Jupyter does, set sessions.domain to give each session its own host name");
         return volumes.stream().anyMatch(volume -> volume.contains("{user}"));
     }
 
@@ -329,7 +333,7 @@ final class ShinyProxyApps {
             yaml.list("groups", List.of(ADMIN));
             notes.add(
                     strict,
-                    "access-strict-expression was not imported: only administrators can"
+                    "access-strict-expression was not imported, so only administrators can"
                             + " start this app until you set `users` or `groups` for the app");
             return false;
         }
@@ -341,7 +345,7 @@ final class ShinyProxyApps {
         if (spec.take("access-expression").isPresent())
             notes.add(
                     expression,
-                    "access-expression was not imported: set `users` or"
+                    "access-expression was not imported. Set `users` or"
                             + " `groups` to control who can start the app");
         List<String> named = named(spec, "access-groups", "group", ShinyProxyApps::group);
         groups.addAll(named);
@@ -360,8 +364,8 @@ final class ShinyProxyApps {
             notes.add(
                     limited.get(),
                     "Carrel enforces this access rule, so users must sign in. To open the app to everyone, set"
-                            + " visitors: true. The rule did not work in ShinyProxy, because authentication was turned"
-                            + " off (ShinyProxy 3.1 and earlier allowed everyone, and later versions allowed no one)");
+                            + " visitors: true. ShinyProxy could not apply the rule, because authentication was"
+                            + " turned off. Versions up to 3.1 allowed everyone, and later versions allowed no one");
         if (users.isEmpty() && named.isEmpty()) {
             yaml.list("groups", List.of(ADMIN));
             notes.add(
@@ -401,7 +405,7 @@ final class ShinyProxyApps {
                 notes.add(
                         value.where(),
                         SettingsTree.shown(name)
-                                + " was not imported: the app can read the user name from SHINYPROXY_USERNAME");
+                                + " was not imported. Change the app to read the user name from SHINYPROXY_USERNAME");
             else if (text.contains("#{") || text.contains("${"))
                 notes.add(
                         value.where(),
@@ -438,7 +442,7 @@ final class ShinyProxyApps {
         if (most.isEmpty())
             notes.add(
                     limitAt,
-                    "this app has no memory limit, as in ShinyProxy, so one session can use"
+                    "this app had no memory limit in ShinyProxy and has none in Carrel, so one session can use"
                             + " all available memory. To prevent this, set a limit such as memory-limit:"
                             + " 4G. Carrel then stops only the session that exceeds the limit");
         spec.text("container-cpu-request").flatMap(ShinyProxyApps::cores).ifPresent(share -> yaml.value("cpu", share));

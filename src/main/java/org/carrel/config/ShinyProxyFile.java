@@ -29,7 +29,7 @@ public final class ShinyProxyFile {
     private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "localhost", "::1");
     private static final String NO_LOOKS = "is not supported: the portal's layout cannot be customized";
     private static final String OTHER_SIGN_IN =
-            "was not imported: set up sign-in with sign-in.providers or the users file";
+            "was not imported. Set up sign-in with sign-in.providers or the users file";
 
     private static final Map<String, String> ADVICE = Map.ofEntries(
             Map.entry("heartbeat-rate", ""),
@@ -38,18 +38,18 @@ public final class ShinyProxyFile {
             Map.entry("usage-stats-password", ""),
             Map.entry(
                     "landing-page",
-                    "is not supported: users see the list of apps after"
-                            + " signing in; link to /app/NAME to open an app directly"),
+                    "is not supported: Carrel shows the list of apps after sign-in. To open an app directly, link"
+                            + " to /app/NAME"),
             Map.entry("recover-running-proxies", ""),
             Map.entry("recover-running-proxies-from-different-config", ""),
             Map.entry("store-mode", ""),
             Map.entry(
                     "seat-wait-time",
-                    "was not imported: when the app has no free capacity, users wait in a"
-                            + " queue. They keep their place as long as they keep the page open"),
+                    "was not imported: Carrel does not limit the wait. When an app is full, users stay in the queue"
+                            + " as long as they keep the page open"),
             Map.entry(
                     "logo-url",
-                    "was not imported: put the image next to the new"
+                    "was not imported. To show the logo, put the image next to the new"
                             + " settings file and set portal.logo to its file name"),
             Map.entry("favicon-path", NO_LOOKS),
             Map.entry("template-path", NO_LOOKS),
@@ -58,7 +58,7 @@ public final class ShinyProxyFile {
             Map.entry("hide-navbar", "is not supported, but users can collapse the toolbar on a session's page"),
             Map.entry(
                     "notification-message",
-                    "was not imported: use the `notices` setting to show a message to all users"),
+                    "was not imported. Use the `notices` setting to show a message to all users"),
             Map.entry("ldap", OTHER_SIGN_IN),
             Map.entry("openid", OTHER_SIGN_IN),
             Map.entry("saml", OTHER_SIGN_IN),
@@ -79,12 +79,12 @@ public final class ShinyProxyFile {
                     "default-stop-proxy-on-logout", "is not supported: sessions keep running after the user signs out"),
             Map.entry("kubernetes", "is not supported: Carrel manages its own cluster; add nodes with `carrel invite`"),
             Map.entry("ecs", "is not supported: Carrel manages its own cluster; add nodes with `carrel invite`"),
-            Map.entry("realm-id", "is not supported: SHINYPROXY_REALM_ID is not set for apps"),
+            Map.entry("realm-id", "is not supported: Carrel does not pass the variable SHINYPROXY_REALM_ID to apps"),
             Map.entry(
                     "same-site-cookie",
-                    "is not configurable: browsers do not send Carrel's cookies"
-                            + " when another site embeds a Carrel page in a frame"),
-            Map.entry("api-security", "is not configurable: pages on other sites cannot call the API"));
+                    "is not configurable. The portal's cookies use SameSite=Lax, so they do not work in a frame on"
+                            + " another site"),
+            Map.entry("api-security", "is not configurable: Carrel never lets pages on other sites call the API"));
 
     private static final Map<String, String> DOCKER = Map.of(
             "port-range-start", "",
@@ -106,7 +106,7 @@ public final class ShinyProxyFile {
                     "was not imported: the `tls` setting requires the certificate and key as"
                             + " PEM files; export them with `openssl pkcs12 -in KEYSTORE -nodes`",
             "frame-options",
-                    "was not imported: use each app's `embed` setting to list the sites that can embed the app",
+                    "was not imported. Use each app's `embed` setting to list the sites that can embed the app",
             "compression", "");
 
     private final String named;
@@ -238,8 +238,8 @@ public final class ShinyProxyFile {
         if (url.isPresent() && socket.isEmpty())
             notes.add(
                     where,
-                    "Carrel connects to the local container engine through the engine's Unix socket and does"
-                            + " not need this TCP port. Anyone who can reach the port has root access, so close the port");
+                    "Carrel uses the local container engine's Unix socket instead of this TCP port. Anyone who can"
+                            + " reach the port has root access, so close the port");
         if (most.isEmpty() && socket.isEmpty()) return;
         yaml.open("node");
         most.ifPresent(number -> yaml.map("capacity", Map.of("sessions", number)));

@@ -83,7 +83,7 @@ final class ShinyProxyParameters {
             notes.add(
                     where,
                     "the parameter " + SettingsTree.shown(id)
-                            + " was not imported: add it to the app's `choices` setting. In that"
+                            + " was not imported. Add it to the app's `choices` setting. In that"
                             + " setting, the first option must be available to all users");
     }
 
@@ -93,8 +93,8 @@ final class ShinyProxyParameters {
         if (sets.size() > 1 && definitions.size() > 1)
             notes.add(
                     sets.get(1).where(),
-                    "restrictions on combinations of parameter values were"
-                            + " not imported: users can choose any combination");
+                    "restrictions on combinations of parameter values were not imported, so users can choose any"
+                            + " combination");
         for (SpringSection set : sets) {
             SpringSection access = set.section("access-control");
             boolean isLimited = access.has("groups") || access.has("users") || access.has("expression");

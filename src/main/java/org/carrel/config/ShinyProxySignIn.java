@@ -131,7 +131,7 @@ final class ShinyProxySignIn {
         yaml.value(fileKey, file);
         notes.add(
                 at,
-                key + " was not copied: save its value in the file " + file
+                key + " was not copied. Save its value in the file " + file
                         + " next to carrel.yaml. Make that file readable only by root");
     }
 

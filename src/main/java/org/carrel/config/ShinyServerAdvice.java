@@ -17,13 +17,13 @@ final class ShinyServerAdvice {
     static final String ERRORS = "users now see an app's full R error messages; to hide the messages as Shiny"
             + " Server did, set `options(shiny.sanitize.errors = TRUE)` in the app";
 
-    private static final String LOGS = "was not imported: use `carrel logs` to view a session's output";
+    private static final String LOGS = "was not imported. Use `carrel logs` to view a session's output";
     private static final String SOCKJS = "is not supported: pages always connect to their app with WebSockets";
     private static final String HOMES =
-            "was not imported: to keep serving an app from a user's home directory, add the app to"
+            "was not imported. To keep serving an app from a user's home directory, add the app to"
                     + " the `apps` section. Other accounts must be able to read the app's directory";
     private static final String SIGN_IN =
-            "was not imported: add users with `carrel user add NAME`, or set up sign-in.providers";
+            "was not imported. Add users with `carrel user add NAME`, or set up sign-in.providers";
 
     /// what has its place in the new settings, is told where that is written, or is missed by nobody
     private static final Set<String> CARRIED = Set.of(
@@ -49,27 +49,31 @@ final class ShinyServerAdvice {
     private static final Map<String, String> ADVICE = Map.ofEntries(
             Map.entry(
                     "run_as",
-                    "was not imported: when Carrel is started as root, each session runs as a"
+                    "was not imported: Carrel chooses the account itself. When Carrel is started as root, each"
+                            + " session runs as a"
                             + " separate system user with read-only access to the app's files"),
             Map.entry("log_dir", LOGS),
             Map.entry("preserve_logs", LOGS),
             Map.entry("log_file_mode", LOGS),
             Map.entry("log_as_user", LOGS),
-            Map.entry("access_log", "was not imported: the audit log records who started each session"),
+            Map.entry(
+                    "access_log",
+                    "was not imported. The closest equivalent is the audit log, which records who"
+                            + " started each session"),
             Map.entry("user_dirs", HOMES),
             Map.entry("user_apps", HOMES),
             Map.entry("members_of", HOMES),
-            Map.entry("redirect", "was not imported: set up the redirect in a reverse proxy"),
+            Map.entry("redirect", "was not imported. Set up the redirect in a reverse proxy"),
             Map.entry(
                     "app_idle_timeout",
-                    "was not imported: the R process stops one minute after the last visitor"
+                    "was not imported. In Carrel, the R process stops one minute after the last visitor"
                             + " leaves. To keep a process ready, set `warm: {min-free: 1}` for the app"),
             Map.entry("http_keepalive_timeout", "was not imported: use limits.keep-alive instead"),
             Map.entry("sockjs_heartbeat_delay", SOCKJS),
             Map.entry("sockjs_disconnect_delay", SOCKJS),
             Map.entry("disable_websockets", SOCKJS + "; reverse proxies must allow WebSocket connections"),
             Map.entry("disable_protocols", SOCKJS + "; reverse proxies must allow WebSocket connections"),
-            Map.entry("google_analytics_id", "is not supported: add the tracking tag to the app's own page"),
+            Map.entry("google_analytics_id", "is not supported. Add the tracking tag to the app's own page"),
             Map.entry("template_dir", "is not supported: Carrel's pages cannot be replaced with templates"),
             Map.entry(
                     "bookmark_state_dir", "was not imported: bookmarks saved by Shiny Server are not moved to Carrel"),
@@ -77,14 +81,14 @@ final class ShinyServerAdvice {
                     "allow_app_override",
                     "is not supported: Carrel does not read"
                             + " .shiny_app.conf; put those settings in the `apps` section"),
-            Map.entry("python", "was not imported: specify the Python interpreter in the app's `command` setting"),
+            Map.entry("python", "was not imported. Specify the Python interpreter in the app's `command` setting"),
             Map.entry(
                     "utilization_scheduler",
                     "was imported, but its load factor was ignored. Carrel starts a new R"
                             + " process only when all running R processes have reached their user limit"),
             Map.entry(
                     "ssl",
-                    "was not imported: set `tls: {certificate: FILE, key:"
+                    "was not imported. To use HTTPS, set `tls: {certificate: FILE, key:"
                             + " FILE}` with PEM files, and set `listen: 0.0.0.0:443`"),
             Map.entry("admin", "is not needed: administrators can see all sessions in the portal"),
             Map.entry("directory_index", NO_LIST),

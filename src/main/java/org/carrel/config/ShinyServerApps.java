@@ -85,8 +85,8 @@ final class ShinyServerApps {
             if (absent.isEmpty()) absent = Optional.of(root);
             note(
                     said,
-                    root + " does not exist on this machine. To import each app,"
-                            + " run the import on the machine that has the apps"
+                    root + " does not exist on this machine, so its apps were not imported. Run this command again"
+                            + " on the machine where Shiny Server runs"
                             + (absent.get().equals(root)
                                     ? ". Until then, signed-in users can start any app that you put"
                                             + " in this directory (see the apps-directory setting)"
@@ -102,8 +102,8 @@ final class ShinyServerApps {
         note(
                 said,
                 (site.apps().isEmpty() ? root + " contains no apps yet; apps" : "apps")
-                        + " that you add to this `site_dir` in the future must also be listed in the `apps`"
-                        + " section. To serve static files such as index.html, use a reverse proxy");
+                        + " that you add to this `site_dir` later are not detected automatically. List them in the"
+                        + " `apps` section. To serve static files such as index.html, use a reverse proxy");
         for (Path app : site.apps()) {
             String below = root.relativize(app).toString();
             String address =

@@ -39,8 +39,8 @@ final class SourceReader {
                 text.contains("://") ? text : section.fileAt(base, text).toString();
         if (!Source.isAddress(address))
             throw new InvalidValueException(
-                    "must be a path, or the URL of a Git repository or archive"
-                            + " without a password, such as https://git.example.org/app.git",
+                    "must be a path, or the URL of a Git repository or archive (with no password in the URL), such"
+                            + " as https://git.example.org/app.git",
                     text);
         return address;
     }

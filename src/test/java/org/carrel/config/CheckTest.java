@@ -320,8 +320,10 @@ class CheckTest {
                   ours: {kind: web, groups: [admin]}
                   all: {kind: web}
                 """)))
-                .startsWith(
-                        "users: warning: apps.slip is restricted to ben, the group Stats, but that does not include anyone in the users file. Only administrators can start the app until an allowed user is added, for example by an identity provider\ncarrel.yaml: 0 errors, 1 warning\n");
+                .startsWith("users: warning: apps.slip is restricted to ben, the group Stats, but no one in the users"
+                        + " file matches. Until a matching user is added (for example, by an identity"
+                        + " provider), only administrators can start the app\ncarrel.yaml: 0 errors, 1"
+                        + " warning\n");
     }
 
     @Test

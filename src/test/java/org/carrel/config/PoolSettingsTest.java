@@ -162,7 +162,10 @@ class PoolSettingsTest {
                         "carrel.yaml:4:5: error: pools.one.image is missing; a pool requires both `image` and `type` to launch machines",
                         "carrel.yaml:4:5: error: pools.one.type is missing; a pool requires both `image` and `type` to launch machines",
                         "carrel.yaml:4:13: error: pools.one.engine must be ec2, not \"azure\"",
-                        "carrel.yaml:5:15: error: pools.one.min-free requires the Carrel agent, which assigns each machine to a single user. Without the agent, machines can only be launched on demand. To use the agent, set `agent: 8786` and use an image with Carrel in /opt/carrel",
+                        "carrel.yaml:5:15: error: pools.one.min-free requires the Carrel agent on the pool's"
+                                + " machines. Without the agent, a machine that was launched in advance cannot be"
+                                + " assigned to a user. To use the agent, set `agent: 8786` and use an image with"
+                                + " Carrel in /opt/carrel",
                         "carrel.yaml:5:15: error: pools.one.min-free must be at most the value of `max` (1), not 2",
                         "carrel.yaml:7:11: error: pools.one.idle must be at least 5m, or `never`",
                         "carrel.yaml:8:19: error: pools.one.cost.month requires cost.hour (the hourly price of one machine) to calculate the monthly cost",

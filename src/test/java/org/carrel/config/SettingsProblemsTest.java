@@ -601,7 +601,7 @@ class SettingsProblemsTest {
                         line -> assertThat(line).contains("apps.b.revision must be a full commit ID"),
                         line -> assertThat(line)
                                 .contains("apps.c.source must be a path, or the URL")
-                                .contains("without a password"),
+                                .contains("with no password in the URL"),
                         line -> assertThat(line).contains("apps.d.revision can only be used when `source` is set"));
     }
 
@@ -618,11 +618,11 @@ class SettingsProblemsTest {
                 """))
                 .containsExactly(
                         "carrel.yaml:2:28: error: apps.a.warm can only be used for the app kinds shiny and"
-                                + " web, because sessions of other kinds cannot start before Carrel knows who the user is",
+                                + " web, because sessions of other kinds need a known user and cannot start in advance",
                         "carrel.yaml:3:39: error: apps.b.warm cannot be used with `files: true`, because"
-                                + " sessions with a home directory cannot start before Carrel knows who the user is",
+                                + " sessions with a home directory need a known user and cannot start in advance",
                         "carrel.yaml:4:39: error: apps.c.warm cannot be used for a"
-                                + " service, because service replicas are not started on demand",
+                                + " service, because a service runs permanently instead of starting for each user",
                         "carrel.yaml:5:37: error: apps.d.warm.min-free must be at most the value of `max` (2), not \"5\"",
                         "carrel.yaml:6:32: error: apps.e.warm.ttl must be from 1m to 7d, not \"1s\"",
                         "carrel.yaml:6:36: error: unknown key \"free\" in apps.e.warm",
@@ -648,8 +648,10 @@ class SettingsProblemsTest {
                         "carrel.yaml:4:27: error: apps.c.seats must be a whole number from 1 to 1000, not \"1001\"",
                         "carrel.yaml:5:67: error: apps.d.seats cannot be used with `{prefix}` in the"
                                 + " command, because each user of a shared session has a different URL path",
-                        "carrel.yaml:7:69: error: apps.f.seats cannot be used when a volume contains {user}, because the session would start before Carrel knows who the user is",
-                        "carrel.yaml:7:78: error: apps.f.warm cannot be used when a volume contains {user}, because the session would start before Carrel knows who the user is");
+                        "carrel.yaml:7:69: error: apps.f.seats cannot be used when a volume contains {user},"
+                                + " because the volume would be mounted before Carrel knows who the user is",
+                        "carrel.yaml:7:78: error: apps.f.warm cannot be used when a volume contains {user}, because"
+                                + " the volume would be mounted before Carrel knows who the user is");
     }
 
     @Test
@@ -666,7 +668,7 @@ class SettingsProblemsTest {
                         "carrel.yaml:3:27: error: apps.b.start cannot be `auto` with `files:"
                                 + " true`, because forked sessions cannot use a user's home directory",
                         "carrel.yaml:4:27: error: apps.c.start cannot be used for a"
-                                + " service, because service replicas are not started on demand",
+                                + " service, because a service runs permanently instead of starting for each user",
                         "carrel.yaml:5:27: error: apps.d.start must be `ordinary`, `auto` or `fork`, not \"warm\"");
     }
 

@@ -170,7 +170,8 @@ class ShinyProxyFileTest {
         assertThat(imported.notes().stream().map(Note::toString))
                 .map(note -> note.substring(directory.toString().length() + 1))
                 .containsExactly(
-                        "application.yml:21: WHO was not imported: the app can read the user name from SHINYPROXY_USERNAME",
+                        "application.yml:21: WHO was not imported. Change the app to read the user name from"
+                                + " SHINYPROXY_USERNAME",
                         "application.yml:22: Carrel does not create per-user volume directories, so each"
                                 + " directory must already exist and belong to its user. Alternatively, remove the"
                                 + " volume and set `files: true` to give each user a persistent home directory",
@@ -179,7 +180,9 @@ class ShinyProxyFileTest {
                         "application.yml:29: seats-per-container was not imported: the app has"
                                 + " a per-user volume, so each user needs a separate container",
                         "application.yml:30: websocket-reconnection-mode is not supported for container apps. To let browsers reconnect automatically, define the app with `kind: shiny` and a `path` instead of an image (also on line 34)",
-                        "application.yml:32: this app has no memory limit, as in ShinyProxy, so one session can use all available memory. To prevent this, set a limit such as memory-limit: 4G. Carrel then stops only the session that exceeds the limit",
+                        "application.yml:32: this app had no memory limit in ShinyProxy and has none in Carrel, so"
+                                + " one session can use all available memory. To prevent this, set a limit such as"
+                                + " memory-limit: 4G. Carrel then stops only the session that exceeds the limit",
                         "application.yml:35: wrong-key is not supported");
     }
 
@@ -427,9 +430,10 @@ class ShinyProxyFileTest {
                 """);
         assertThat(imported.settings()).contains("groups: [keepers]").doesNotContain("visitors");
         assertThat(said(imported))
-                .anyMatch(
-                        note -> note.startsWith(
-                                "6: Carrel enforces this access rule, so users must sign in. To open the app to everyone, set visitors: true. The rule did not work in ShinyProxy, because authentication was turned off"));
+                .anyMatch(note ->
+                        note.startsWith("6: Carrel enforces this access rule, so users must sign in. To open the app to"
+                                + " everyone, set visitors: true. ShinyProxy could not apply the rule,"
+                                + " because authentication was turned off"));
     }
 
     @Test
@@ -709,7 +713,7 @@ class ShinyProxyFileTest {
                       LAKE: deep
                       environment: [LOG=false]
                 """)))
-                .anyMatch(note -> note.startsWith("1: frame-options was not imported: use each app's `embed`"))
+                .anyMatch(note -> note.startsWith("1: frame-options was not imported. Use each app's `embed`"))
                 .anyMatch(note -> note.startsWith("4: heartbeat-timeout") && note.contains("visitor's session stops"))
                 .anyMatch(note -> note.startsWith("11: environment was not imported"));
     }

@@ -89,7 +89,7 @@ class BackupTripTest {
             RunningCarrel.await("the file is back", () -> said(carrel, log).contains("2 beginnings here"));
             carrel.kill9();
             RunningCarrel.Said beside = carrel.command(restore);
-            assertThat(beside.said()).contains("already existed on this machine and were not restored");
+            assertThat(beside.said()).contains("were not restored, because they already exist on this machine");
             carrel.startAgain();
             assertThat(carrel.start("ada", "desk", "one").get("id")).isEqualTo(second.get("id"));
             assertThat(used(carrel)).isEqualTo(used).contains("ben");

@@ -372,7 +372,7 @@ class PagesInBrowserTest {
             assertThat(memory.locator("meter").last()).hasAttribute("value", "0.393");
             assertThat(memory.locator("meter.warm")).hasAttribute("value", "0.643");
             assertThat(page.getByText("11 GiB + 7 GiB / 28 GiB")).isVisible();
-            assertThat(page.getByText("Warm sessions are stopped when")).isVisible();
+            assertThat(page.getByText("Carrel stops them when a user")).isVisible();
         }
     }
 

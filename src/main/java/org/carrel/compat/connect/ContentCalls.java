@@ -83,7 +83,7 @@ record ContentCalls(Publishing publishing) {
         throw new PublishRefusal(
                 409,
                 app.publisher() + " already has an app with this name, and you are one of the app's owners."
-                        + " To publish to that app for the first time, specify the app ID " + app.guid()
+                        + " The first time that you publish to that app, specify the app ID " + app.guid()
                         + " (use appId, --app-id or --app, depending on your client)."
                         + " To create your own app, choose a different name");
     }
