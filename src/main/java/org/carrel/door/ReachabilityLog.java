@@ -52,10 +52,7 @@ public final class ReachabilityLog {
             peer.warned = false;
             peer.grace = peer.reached ? RECONNECT_GRACE : START_GRACE;
             if (peer.reached)
-                log.info(
-                        "lost contact with a peer and will keep retrying door={} cause=\"{}\"",
-                        door,
-                        cause.getMessage());
+                log.info("lost contact with a peer (Carrel will retry) door={} cause=\"{}\"", door, cause.getMessage());
             else log.info("waiting for a peer that has not started yet door={} cause=\"{}\"", door, cause.getMessage());
         }
         peer.failing.add(feed);

@@ -162,7 +162,7 @@ public final class Fronts implements Tunnels, AutoCloseable {
                 AtFront seen = one.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
                 if (seen != null) present.add(seen);
             } catch (TimeoutException busy) {
-                log.debug("a connection could not be looked at in time");
+                log.debug("timed out reading the state of a connection");
             } catch (ExecutionException broken) {
                 throw new IllegalStateException(broken.getCause());
             }

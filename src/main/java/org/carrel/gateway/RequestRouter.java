@@ -33,8 +33,8 @@ final class RequestRouter {
 
     private static final String INTERFACE = "/api/";
     private static final String HEALTH = "/health/";
-    private static final String UNTRUSTED = "This app was published by a user and is blocked at this address, where"
-            + " the app's code could use your permissions. Open the portal by its host"
+    private static final String UNTRUSTED = "This app is blocked at this address. A user published the app, and here it"
+            + " could act in the portal on your behalf. Open the portal by its host"
             + " name, or ask an administrator to mark the app as trusted.";
 
     private final Loop loop;

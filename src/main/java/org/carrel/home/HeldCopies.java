@@ -101,7 +101,8 @@ final class HeldCopies {
                 parts.copies().bringBack(held, heir, owners.current(heir).orElseThrow(), name);
         failures.remove(heir);
         log.info(
-                "returned files that were set aside user={} former_name={} folder=\"{}\"",
+                "moved files back into a home directory after they had"
+                        + " been set aside user={} former_name={} folder=\"{}\"",
                 heir,
                 held.user(),
                 folder.orElse(""));
@@ -125,7 +126,11 @@ final class HeldCopies {
         try {
             task.run();
         } catch (IOException | RuntimeException failed) {
-            log.warn("could not return files that were set aside user={} cause={}", heir, failed.toString());
+            log.warn(
+                    "could not move files back into a home directory"
+                            + " after they had been set aside user={} cause={}",
+                    heir,
+                    failed.toString());
             Instant now = parts.time().instant();
             Failing state = failing.merge(heir, new Failing(now, now), (first, _) -> new Failing(first.since(), now));
             if (now.isBefore(state.since().plus(REPORT_AFTER))) return;

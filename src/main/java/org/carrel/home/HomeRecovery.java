@@ -132,7 +132,8 @@ final class HomeRecovery {
         return new Problem(
                 "the files of ",
                 " were missing or outdated on " + homes.me() + ", and were recovered from the replica on " + holder,
-                "If you did not replace the disk of " + homes.me() + " or restore a backup there, check that disk."
+                "This is expected if you replaced the disk of " + homes.me()
+                        + " or restored it from a backup. Otherwise, check the disk."
                         + " This notice disappears after a day");
     }
 

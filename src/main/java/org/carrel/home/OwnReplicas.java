@@ -146,7 +146,7 @@ public final class OwnReplicas implements ReplicaDesk, AutoCloseable {
         Optional<NodeName> sender = name(from);
         if (sender.isEmpty() || !maySend(sender.get(), offer))
             return new Answer.Refused<>("the receiving node refused the home directory of " + user
-                    + ", because its records show a different location or owner");
+                    + ", because that node has a different location or owner on record");
         if (transfers.size() >= MAX_TRANSFERS)
             return new Answer.Refused<>("too many home directories are already being copied to the node");
         if (restoring.contains(user) || !stored.tryLock(user))

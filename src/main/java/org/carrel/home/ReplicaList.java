@@ -53,8 +53,8 @@ final class ReplicaList {
             Files.readAllLines(file).forEach(this::read);
         } catch (IOException unreadable) {
             log.error(
-                    "could not read the list of home directory replicas; Carrel will"
-                            + " recreate the replicas that have no label file file={} cause={}",
+                    "could not read the list of home directory replicas; any"
+                            + " replica without a label file will be recreated file={} cause={}",
                     file,
                     unreadable.toString());
         }

@@ -88,7 +88,7 @@ final class ReplicaSurvey {
 
     /// Why there is no node with room; empty if there is one, even if it is not responding at the moment.
     Optional<String> whyNoRoom() {
-        if (reports.isEmpty()) return Optional.of("none of the other nodes that store replicas is responding");
+        if (reports.isEmpty()) return Optional.of("could not reach any other node that stores replicas");
         if (reports.values().stream().anyMatch(report -> report.full().isEmpty())) return Optional.empty();
         return Optional.of(reports.entrySet().stream()
                 .map(each -> each.getKey() + ": " + each.getValue().full().orElseThrow())

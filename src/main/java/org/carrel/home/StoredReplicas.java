@@ -107,12 +107,11 @@ final class StoredReplicas {
         StoredCopy replica = refresh(user);
         Ownership ownership = registry.owners().of(user, replica.label().account());
         if (ownership == Ownership.UNKNOWN)
-            return Optional.of(
-                    "the node already has a replica that belongs to a different account with the same name, " + user);
+            return Optional.of("the node already has a replica for a different account that is also named " + user);
         if (ownership == Ownership.GONE) return hold(replica, true);
         if (!replica.exists()) return Optional.empty();
         if (replica.label().isNewerThan(offered))
-            return Optional.of("the replica of the home directory of " + user + " is newer than the home directory");
+            return Optional.of("the replica of the home directory of " + user + " is newer than the original");
         return replica.label().divergesFrom(offered) ? hold(replica, false) : Optional.empty();
     }
 

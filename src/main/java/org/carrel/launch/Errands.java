@@ -81,8 +81,9 @@ public final class Errands {
         Map<String, String> open = new HashMap<>(environment);
         open.keySet().retainAll(PROXIES);
         if (open.values().removeIf(value -> value.contains("@")))
-            log.warn("Carrel does not use the HTTP proxy to download app files, because the proxy URL contains"
-                    + " a password next=\"in the app's env setting, set a proxy URL that has no password\"");
+            log.warn("app files are downloaded without the HTTP proxy, because other"
+                    + " users' code could read the password in the proxy URL next=\"in"
+                    + " the app's env setting, set a proxy URL that has no password\"");
         return open;
     }
 

@@ -106,7 +106,7 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
         try {
             copy();
             if (trouble.isPresent())
-                log.info("resumed copying usage records to the ledger database database={}", central.name());
+                log.info("usage records are being copied to the ledger database again database={}", central.name());
             trouble = Optional.empty();
             return true;
         } catch (SQLException | LinkageError away) {
@@ -144,7 +144,7 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
                 if (mark < copied) {
                     behind = Versions.countAfter(from, mark);
                     log.info(
-                            "some rows are missing from the ledger database; copying them again from this node rows={}",
+                            "this node is resending usage records that are missing from the ledger database rows={}",
                             behind);
                 }
                 long newest = Versions.newest(from);

@@ -137,7 +137,7 @@ public final class LocalBooks implements AutoCloseable {
                 runs.forEach(unwrittenRuns::remove);
                 arrivals.forEach(unwrittenArrivals::remove);
             }
-            if (trouble.isPresent()) log.info("resumed writing to the usage ledger rows={}", batch.size());
+            if (trouble.isPresent()) log.info("the usage ledger is writable again rows={}", batch.size());
             trouble = Optional.empty();
             forgetOld(writing);
         } catch (SQLException | RuntimeException | LinkageError e) {

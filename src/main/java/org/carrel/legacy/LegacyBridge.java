@@ -36,8 +36,8 @@ public final class LegacyBridge implements AutoCloseable {
     /// longer fail, before the first user is served. If the disk is full, it is retried in the background.
     public void retireFiles(ReplicatedStore store) {
         if (tryToRetire(store)) return;
-        log.error(
-                "could not finish converting the state directory; will keep trying next=\"free up disk space, and do not go back to an earlier version\"");
+        log.error("could not finish converting the state directory to the new format (Carrel will"
+                + " retry) next=\"free up disk space, and do not go back to an earlier version\"");
         retrying = Thread.ofVirtual().name("retire-legacy-files").start(() -> {
             try {
                 do Thread.sleep(RETRY);
@@ -54,7 +54,7 @@ public final class LegacyBridge implements AutoCloseable {
             RetiredFiles.retire(stateDirectory, files);
             return true;
         } catch (IOException failed) {
-            log.debug("could not move the files of an earlier version", failed);
+            log.debug("could not move the files left by an earlier version of Carrel", failed);
             return false;
         }
     }

@@ -66,7 +66,7 @@ public final class LegacyCourses implements LegacyState, LegacyCall<LegacyCourse
         try {
             receive(List.of(Json.readAnswer(Files.readAllBytes(file), Revision[].class)));
         } catch (IOException | IllegalArgumentException damaged) {
-            log.warn("could not read the courses file, ignoring it file={}", file, damaged);
+            log.warn("ignored the courses file because it could not be read file={}", file, damaged);
         }
     }
 

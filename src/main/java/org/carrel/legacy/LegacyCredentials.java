@@ -184,7 +184,9 @@ public final class LegacyCredentials implements LegacyState, LegacyCall<LegacyCu
                                     Optional.ofNullable(token.key()),
                                     allRevoked || token.revoked()));
             } catch (IllegalArgumentException invalid) {
-                log.warn("ignored an invalid token record of an earlier version cause=\"{}\"", invalid.getMessage());
+                log.warn(
+                        "ignored an invalid token record written by an earlier version of Carrel cause=\"{}\"",
+                        invalid.getMessage());
             }
         tokens.records().merge(records);
         if (!records.isEmpty()) watchAccounts();

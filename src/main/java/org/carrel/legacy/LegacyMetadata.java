@@ -61,7 +61,7 @@ public final class LegacyMetadata implements AutoCloseable {
             try {
                 part.reconcile(others, mixed);
             } catch (IOException | IllegalArgumentException failed) {
-                log.debug("could not update the metadata for nodes of an earlier version", failed);
+                log.debug("could not update the metadata for nodes that run an earlier version of Carrel", failed);
             } catch (InterruptedException closing) {
                 Thread.currentThread().interrupt();
                 return;

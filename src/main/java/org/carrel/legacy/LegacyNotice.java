@@ -57,7 +57,7 @@ public final class LegacyNotice implements LegacyState, LegacyCall<LegacyNotice.
             Stored stored = Json.readAnswer(Files.readAllBytes(file), Stored.class);
             receive(stored.at(), Optional.ofNullable(stored.notice()));
         } catch (IOException damaged) {
-            log.warn("could not read the announcement file, ignoring it file={}", file, damaged);
+            log.warn("ignored the announcement file because it could not be read file={}", file, damaged);
         }
     }
 

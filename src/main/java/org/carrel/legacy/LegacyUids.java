@@ -41,7 +41,10 @@ public record LegacyUids(Accounts accounts) implements LegacyState {
                     .map(UserId::new)
                     .toList();
         } catch (IOException unreadable) {
-            log.warn("could not read the names of earlier users file={} cause={}", file, unreadable.toString());
+            log.warn(
+                    "could not read the user names stored by an earlier version of Carrel file={} cause={}",
+                    file,
+                    unreadable.toString());
             return List.of();
         }
     }

@@ -130,7 +130,9 @@ public final class LegacyUsers implements LegacyState, LegacyCall<LegacyCursor, 
                     changed.put(id.value(), user.applyTo(users.get(id.value()), previous.getOrDefault(id, user)));
                     previous.put(id, user);
                 } catch (IllegalArgumentException invalid) {
-                    log.warn("ignored an invalid user record of an earlier version cause=\"{}\"", invalid.getMessage());
+                    log.warn(
+                            "ignored an invalid user record written by an earlier version of Carrel cause=\"{}\"",
+                            invalid.getMessage());
                 }
             users.merge(changed);
             users.merge(replacedAccounts(changed));

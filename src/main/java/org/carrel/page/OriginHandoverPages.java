@@ -264,7 +264,7 @@ final class OriginHandoverPages {
 
     private Answer unreached(Request request, SessionId session, IOException silent, String web) {
         LOG.warn(
-                "could not forward the user's sign-in to the session session={} cause=\"{}\"",
+                "could not forward a user's sign-in to the session's node session={} cause=\"{}\"",
                 session,
                 silent.getMessage());
         Optional<Session> own = request.principal().flatMap(who -> means.own(session, who));

@@ -180,7 +180,11 @@ final class QuotaClient {
                 Optional<NodeName> quotaServer = parts.nodeTracker().quotaServer();
                 if (quotaServer.isPresent()) parts.calls().call(quotaServer.get(), new PlacementCall.ForQuota(news));
             } catch (IOException lost) {
-                log.debug("permit runs out by itself key={} cause=\"{}\"", key, lost.getMessage());
+                log.debug(
+                        "could not notify the quota server, so the permit to"
+                                + " start a session is left to expire key={} cause=\"{}\"",
+                        key,
+                        lost.getMessage());
             } catch (InterruptedException closing) {
                 Thread.currentThread().interrupt();
             }

@@ -205,8 +205,8 @@ public final class ManagedPools implements Pools, AutoCloseable {
     public Wanted want(String name, UserId user) throws IOException, InterruptedException {
         Managed pool = pool(name);
         if (!pool.inherited().isKnown(PATIENCE))
-            throw new IOException(
-                    "still waiting for the cloud provider to list the machines from the previous pool service");
+            throw new IOException("still waiting for the cloud provider to list the"
+                    + " machines that the previous pool service launched");
         Optional<Place> inherited = pool.inherited().of(user);
         if (inherited.isPresent()) return new Given(inherited.get());
         if (choice(pool.settings()).draining() && !has(pool.manager(), user))

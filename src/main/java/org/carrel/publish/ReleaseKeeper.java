@@ -138,7 +138,7 @@ public final class ReleaseKeeper implements Troubles, AutoCloseable {
             if (deployment.outcome().log().isPresent())
                 others.fetch(deployment.outcome().log().get(), archives);
         } catch (IOException gone) {
-            log.debug("log of a build not fetched deployment={}", deployment.id());
+            log.debug("could not fetch a build log deployment={}", deployment.id());
         }
     }
 

@@ -64,10 +64,7 @@ public final class ClusterSessions implements Sessions {
         try {
             return there.get().share(id, by, change);
         } catch (IOException unheard) {
-            log.warn(
-                    "could not change the sharing settings of a session session={} cause=\"{}\"",
-                    id,
-                    unheard.getMessage());
+            log.warn("could not change how a session is shared session={} cause=\"{}\"", id, unheard.getMessage());
             return new SharingAnswer.Refused(
                     "the session's server is not responding or runs an older version of Carrel; try again later");
         }
@@ -82,7 +79,9 @@ public final class ClusterSessions implements Sessions {
             return asking.now();
         } catch (IOException unreached) {
             log.warn(
-                    "could not reach the node that runs a session session={} cause=\"{}\"", id, unreached.getMessage());
+                    "could not reach the node where a session is running session={} cause=\"{}\"",
+                    id,
+                    unreached.getMessage());
             return Optional.empty();
         }
     }

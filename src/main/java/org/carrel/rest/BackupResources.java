@@ -37,8 +37,7 @@ final class BackupResources {
                         .answers(
                                 201,
                                 new Shape.Record(BackupInfo.class),
-                                "the backup has started; the backup is split into"
-                                        + " numbered pieces, which you must download in order")
+                                "the backup has started; download its numbered pieces in order")
                         .fails(409, "other backups are already in progress")
                         .by(this::begin),
                 Route.get(
@@ -82,7 +81,7 @@ final class BackupResources {
         if (apiCall.request().proof() != Proof.LOCAL)
             throw apiCall.refuse(
                     403,
-                    "backups can only be created on the node itself. Run `carrel backup` on"
-                            + " the node, either as root or as the user that Carrel runs as");
+                    "backups cannot be created over the network. Run `carrel backup`"
+                            + " on a node, either as root or as the user that Carrel runs as");
     }
 }

@@ -55,8 +55,8 @@ final class InvitationResources {
         if (apiCall.request().proof() != Proof.LOCAL)
             throw apiCall.refuse(
                     403,
-                    "join tokens can only be created on the node itself. Run `carrel invite`"
-                            + " on the node, either as root or as the user that Carrel runs as");
+                    "join tokens cannot be created over the network. Run `carrel invite`"
+                            + " on a node, either as root or as the user that Carrel runs as");
         InvitationRequest wanted = apiCall.body(InvitationRequest.class);
         long seconds = Optional.ofNullable(wanted.expiresIn()).orElse(USUAL_SECONDS);
         if (seconds < LEAST_SECONDS || seconds > MOST_SECONDS)

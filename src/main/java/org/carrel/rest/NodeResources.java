@@ -73,7 +73,8 @@ final class NodeResources {
                         .answers(
                                 200,
                                 new Shape.Record(NodeList.class),
-                                "the response lists the nodes. If the field 'missing' is not empty, the list is incomplete")
+                                "the response lists the nodes. The list is"
+                                        + " complete only if the 'missing' field is empty")
                         .by(this::list),
                 Route.get(ONE, "getNode", "Get a node")
                         .to(AccessRule.USE)
@@ -108,8 +109,8 @@ final class NodeResources {
                         .fails(404, "the node does not exist")
                         .fails(
                                 409,
-                                "the node was not removed because it is still reachable, or because you"
-                                        + " requested 'revoke' from a node that cannot revoke other nodes")
+                                "the node is still reachable, or you set 'revoke' but sent"
+                                        + " the request to a node without the cluster's private key")
                         .by(this::forget),
                 Route.get(ApiWords.TIMELINE, "timeline", "List recent node events, newest first")
                         .to(AccessRule.USE)

@@ -38,7 +38,7 @@ final class OwnAccountResources {
                 Route.post(
                                 ApiWords.CONFIRMATION,
                                 "confirm",
-                                "Confirm your password. Browsers must do this before"
+                                "Confirm your password. In a browser, this is required before"
                                         + " a sensitive change, such as editing a user")
                         .to(AccessRule.USE)
                         .takes(ConfirmationRequest.class)

@@ -47,8 +47,7 @@ final class PoolResources {
                 change(
                                 "resize",
                                 "resizePool",
-                                "Resize a pool. The new size overrides the size in the"
-                                        + " settings file until that setting is changed")
+                                "Resize a pool. The new size applies until you change the size in the settings file")
                         .takes(PoolSizeRequest.class)
                         .by(this::resize),
                 change(

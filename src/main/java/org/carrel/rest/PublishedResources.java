@@ -190,8 +190,8 @@ final class PublishedResources {
                 changing(Route.post(
                                 ONE + "/trust",
                                 "trustPublished",
-                                "Mark a published app as trusted (administrators only). Trusted"
-                                        + " apps may be served from the same host name as the portal"))
+                                "Mark a published app as trusted (administrators only). A"
+                                        + " trusted app is allowed to use the same host name as the portal"))
                         .takes(PublishedTrustRequest.class)
                         .answers(200, APP, "the updated app")
                         .by(refusing(this::trust)));

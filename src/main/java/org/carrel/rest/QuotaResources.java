@@ -74,7 +74,7 @@ final class QuotaResources {
                         .answers(
                                 200,
                                 new Shape.ListOf(QuotaInfo.class),
-                                "the response lists the quotas of active users: those with a"
+                                "the response lists the quota of each user who has a"
                                         + " session, a temporary quota increase, or recorded session time")
                         .by(this::list),
                 Route.get(ONE, "getQuota", "Get a user's quota and usage. Only administrators can specify another user")

@@ -201,8 +201,8 @@ final class SessionResources {
         if (apiCall.request().proof() == Proof.LOCAL)
             throw apiCall.refuse(
                     403,
-                    "this request must be made as a user, and requests on the node's"
-                            + " local socket have no user; send a token that belongs to a user");
+                    "the node's local socket does not tell Carrel which"
+                            + " user you are; send a token with this request");
         StartRequest wanted = apiCall.body(StartRequest.class);
         SessionKey key = key(wanted.app(), wanted.name(), apiCall, appCatalog);
         SessionRequest request = wanted(key, wanted, apiCall);

@@ -161,8 +161,7 @@ final class SharingResources {
         if (apiCall.asker().user() instanceof UserId user) return user;
         throw apiCall.refuse(
                 403,
-                "this request must be made as a user, and requests on the node's"
-                        + " local socket have no user; send a token that belongs to a user");
+                "the node's local socket does not tell Carrel which" + " user you are; send a token with this request");
     }
 
     private static UserId user(ApiCall apiCall) {

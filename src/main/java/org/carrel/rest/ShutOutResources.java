@@ -53,8 +53,8 @@ final class ShutOutResources {
                         .fails(404, "no revoked node has this name or ID")
                         .fails(
                                 409,
-                                "several revoked nodes have this name, or the node that"
-                                        + " received the request cannot undo revocations")
+                                "several revoked nodes have this name, or you sent the"
+                                        + " request to a node without the cluster's private key")
                         .by(this::letIn));
     }
 

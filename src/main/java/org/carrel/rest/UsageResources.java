@@ -43,8 +43,8 @@ final class UsageResources {
                 .parameter(
                         "from",
                         Type.TEXT,
-                        "start the report on this date, such as 2026-12-01. By default, the"
-                                + " report starts on the first day of the month of the `to` date")
+                        "start the report on this date, such as 2026-12-01. The"
+                                + " default is the first day of the month in which the report ends")
                 .parameter("to", Type.TEXT, "include usage up to the end of this date. The default is today")
                 .parameter(
                         "step",

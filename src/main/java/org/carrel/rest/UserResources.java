@@ -80,7 +80,8 @@ final class UserResources {
                 change(
                                 "password",
                                 "setPassword",
-                                "Set a user's password. Browsers that signed in with the old password are signed out")
+                                "Set a user's password. The user is signed out"
+                                        + " wherever they signed in with the old password")
                         .takes(PasswordRequest.class)
                         .by(call -> changed(
                                 call,

@@ -14,9 +14,8 @@ record AbsentNodeTroubles(Views views) implements Troubles {
                         "cluster",
                         "node " + name + " has not been seen since this node started, so it"
                                 + " is missing from lists, reports and backups",
-                        "if this node was just restarted, wait a minute. Otherwise, check"
-                                + " that the missing node is running. If the missing node is gone"
-                                + " permanently, run this command on this node: carrel forget " + name))
+                        "if this node was just restarted, wait a minute. Otherwise, check that " + name
+                                + " is running. If it is gone permanently, run on this node: carrel forget " + name))
                 .toList();
     }
 }

@@ -132,10 +132,11 @@ final class ClusterSide implements AutoCloseable {
     static Optional<ClusterKey> key(Settings settings) throws IOException {
         if (!Files.exists(settings.cluster().key())) return Optional.empty();
         if (!Privileges.isRoot())
-            throw new IOException("a cluster node must be started as root. Otherwise, sessions would run"
-                    + " as the same user as Carrel and could read the cluster key "
-                    + settings.cluster().key() + ". Start Carrel as root. To run a single node without"
-                    + " a cluster instead, move the key elsewhere");
+            throw new IOException("a cluster node must be started as root, because only root"
+                    + " can run sessions under separate accounts. Under Carrel's"
+                    + " own account, any session could read the cluster key "
+                    + settings.cluster().key()
+                    + ". To run this node without a cluster instead, move the key elsewhere");
         return Optional.of(ClusterKey.open(settings.cluster().key()));
     }
 

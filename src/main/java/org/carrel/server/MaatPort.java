@@ -95,7 +95,7 @@ final class MaatPort implements AutoCloseable {
         face.asked()
                 .forEach((word, count) -> metrics.counter(
                         "carrel.maat.requests",
-                        "Number of requests from a load balancer to accept a user on this node, by response",
+                        "Number of times that a load balancer asked this node to accept a user, by response",
                         Map.of("answer", word),
                         count::sum));
         metrics.counter(
@@ -110,7 +110,7 @@ final class MaatPort implements AutoCloseable {
                 face::hasty);
         metrics.gauge(
                 "carrel.maat.waiting",
-                "Number of users sent by a load balancer who are waiting for their process to start",
+                "Number of users who came through a load balancer and are waiting for their process to start",
                 Map.of(),
                 face::waiting);
     }

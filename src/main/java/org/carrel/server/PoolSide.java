@@ -132,7 +132,7 @@ final class PoolSide implements Pools, AutoCloseable {
                 } catch (IOException | RuntimeException failed) {
                     failure = Optional.of(String.valueOf(failed.getMessage()));
                     log.error(
-                            "could not start managing pools; Carrel will retry retry_delay={} cause=\"{}\"",
+                            "could not start managing pools (Carrel will try again) retry_delay={} cause=\"{}\"",
                             AGAIN,
                             failed.getMessage());
                     Thread.sleep(AGAIN);

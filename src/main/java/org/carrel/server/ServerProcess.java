@@ -250,7 +250,7 @@ public final class ServerProcess {
                 if (tries == BACK_TRIES) throw failed;
                 log.error(
                         "could not resume serving requests after a failed hot"
-                                + " restart; Carrel will retry attempts={} cause=\"{}\"",
+                                + " restart (Carrel will try again) attempts={} cause=\"{}\"",
                         tries,
                         failed.getMessage());
                 TimeUnit.SECONDS.sleep(1);
@@ -280,7 +280,7 @@ public final class ServerProcess {
             left.closeRest();
         });
         log.info(
-                "rolled back the hot restart connections={}",
+                "the hot restart was rolled back connections={}",
                 hotRestart.parcels().size());
         return server;
     }

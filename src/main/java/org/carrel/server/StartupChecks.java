@@ -56,7 +56,7 @@ public final class StartupChecks {
             PamService.of(pam)
                     .absence()
                     .ifPresent(why -> log.warn(
-                            "users cannot sign in through this identity provider provider={} because=\"{}\"",
+                            "sign-in through an identity provider is not working provider={} because=\"{}\"",
                             provider.id(),
                             why));
     }

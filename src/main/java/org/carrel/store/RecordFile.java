@@ -109,7 +109,7 @@ final class RecordFile<V> {
                     "store",
                     location() + ":" + line + " is damaged and was ignored",
                     "in a cluster, the record is restored automatically from other nodes. On a single"
-                            + " node, one change may have been lost; repeat any change that is missing"));
+                            + " node, the change stored in that line may be lost; if so, make the change again"));
         unsaved.ifPresent(reason -> problems.add(new Trouble(
                 "disk",
                 "could not save " + location() + " (" + reason

@@ -181,7 +181,7 @@ public final class ReplicatedMap<V> {
             file.rewrite(records);
             return true;
         } catch (IOException failed) {
-            log.debug("could not compact a file of the store type={}", type.name(), failed);
+            log.debug("could not compact one of the store's files type={}", type.name(), failed);
             return false;
         }
     }

@@ -76,12 +76,13 @@ public final class Trust implements AutoCloseable {
                                     + " rename this node's key directory. Then run `carrel invite` on a node that"
                                     + " has the cluster key. Finally, run `carrel join` on this node"));
             if (!credentials.invitedFor().containsAll(this.roles))
-                throw new IOException("this node was invited as " + words(credentials.invitedFor())
-                        + " and cannot run as " + words(this.roles) + ". Start the node with `carrel up --roles "
-                        + words(credentials.invitedFor())
-                        + "` (or set node.roles). To change the roles instead, move the key directory away and"
-                        + " join again with a new token. Create the token with: carrel invite --roles "
-                        + words(this.roles));
+                throw new IOException(
+                        "this node's join token allowed it to run only as " + words(credentials.invitedFor())
+                                + ", not as " + words(this.roles) + ". Start the node with `carrel up --roles "
+                                + words(credentials.invitedFor())
+                                + "` (or set node.roles). To change the roles instead, move the key directory away and"
+                                + " join again with a new token. Create the token with: carrel invite --roles "
+                                + words(this.roles));
         }
         this.issuer = key.canSign()
                 ? Optional.of(new Issuer(

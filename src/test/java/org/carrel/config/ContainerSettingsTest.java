@@ -88,7 +88,7 @@ class ContainerSettingsTest {
                                 + " host network, such as `bridge` or `none`, not \"container:y\"",
                         "apps.e.container.volumes must be an absolute path, not data",
                         "apps.f.container.volumes must be a path that does not contain \"..\", not /srv/../root",
-                        "apps.g.container.volumes must be a host path, a container path, and ro or rw, separated by colons (for example, /srv/data:/data:ro), not \"/srv:/srv:rx\"",
+                        "apps.g.container.volumes must have the form HOST_PATH[:CONTAINER_PATH[:MODE]], where MODE is ro or rw (for example, /srv/data:/data:ro), not \"/srv:/srv:rx\"",
                         "apps.h.start cannot be \"fork\" for a container app; set it to \"ordinary\", or remove the image",
                         "apps.i.container.pull must be \"missing\", \"always\" or \"never\", not \"sometimes\"",
                         "unknown key \"privileged\" in apps.i.container",

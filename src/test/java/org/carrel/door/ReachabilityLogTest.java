@@ -66,7 +66,7 @@ class ReachabilityLogTest {
         respond();
         failFor(Duration.ofSeconds(1));
         respond();
-        assertThat(lines()).containsExactly("INFO lost contact with a peer and will keep retrying");
+        assertThat(lines()).containsExactly("INFO lost contact with a peer (Carrel will retry)");
     }
 
     @Test
@@ -78,7 +78,7 @@ class ReachabilityLogTest {
             now += Duration.ofSeconds(1).toNanos();
         }
         assertThat(lines())
-                .containsExactly("INFO lost contact with a peer and will keep retrying", "WARN peer is unreachable");
+                .containsExactly("INFO lost contact with a peer (Carrel will retry)", "WARN peer is unreachable");
     }
 
     @Test

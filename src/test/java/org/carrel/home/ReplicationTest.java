@@ -310,8 +310,8 @@ class ReplicationTest {
         lab.cutOff(n1);
         n1.round();
         assertThat(n1.problems())
-                .containsExactly("could not replicate the files of ada to a second node: none of the other nodes"
-                        + " that store replicas is responding");
+                .containsExactly("could not replicate the files of ada to a second node: could not reach any"
+                        + " other node that stores replicas");
     }
 
     @Test

@@ -98,7 +98,7 @@ class JoinByTokenTest {
         joined.close();
         assertThatIOException()
                 .isThrownBy(() -> again(BOTH))
-                .withMessageContaining("invited as agent")
+                .withMessageContaining("allowed it to run only as agent")
                 .withMessageContaining("carrel invite --roles agent,gateway");
         Peer itself = Peer.of(joined.certificate()).orElseThrow();
         KeyPair keys = Certificates.newKeys();

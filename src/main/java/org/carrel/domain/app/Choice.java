@@ -53,7 +53,9 @@ public record Choice(String name, String title, List<Option> options) {
         require(
                 options.stream().map(Option::name).distinct().count() == options.size(),
                 name + " has two options with the same name");
-        require(options.getFirst().isEverybodys(), "the first option of " + name + " must be available to all users");
+        require(
+                options.getFirst().isEverybodys(),
+                "the first option of " + name + " is the default, so it must be available to all users");
     }
 
     public static boolean isName(String text) {

@@ -111,8 +111,8 @@ public record Container(
             boolean modeIsKnown = parts.length < 3 || parts[2].equals("ro") || parts[2].equals("rw");
             require(
                     parts.length <= 3 && modeIsKnown,
-                    "must be a host path, a container path, and ro or rw, separated"
-                            + " by colons (for example, /srv/data:/data:ro), not \"" + text + "\"");
+                    "must have the form HOST_PATH[:CONTAINER_PATH[:MODE]], where"
+                            + " MODE is ro or rw (for example, /srv/data:/data:ro), not \"" + text + "\"");
             return new Volume(
                     parts[0], parts.length > 1 ? parts[1] : parts[0], parts.length > 2 && parts[2].equals("ro"));
         }

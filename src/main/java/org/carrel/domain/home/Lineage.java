@@ -34,7 +34,7 @@ public record Lineage(String home, List<Run> runs) {
     public Lineage {
         Require.matching(ID, home, "the id of a home");
         runs = List.copyOf(runs);
-        require(runs.size() <= MAX_RUNS, "a lineage can have at most " + MAX_RUNS + " writers");
+        require(runs.size() <= MAX_RUNS, "the history of a home directory can list at most " + MAX_RUNS + " writers");
     }
 
     /// The lineage of a new home, at generation 0.
@@ -102,7 +102,7 @@ public record Lineage(String home, List<Run> runs) {
 
     private static Run run(String text) {
         String[] parts = text.split(":", -1);
-        require(parts.length == 2, "a lineage must list each writer as WRITER:GENERATION");
+        require(parts.length == 2, "the history of a home directory must list each writer as WRITER:GENERATION");
         return new Run(parts[0], Long.parseLong(parts[1]));
     }
 }

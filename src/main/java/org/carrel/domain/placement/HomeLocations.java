@@ -25,7 +25,7 @@ public record HomeLocations(Map<Owner, Entry> entries) {
                 .thenComparing(entry -> entry.account().map(AccountId::value).orElse(""));
 
         public Entry {
-            require(version > 0, "a home location must have a version of at least 1");
+            require(version > 0, "the version number of a home directory's location must be at least 1");
         }
 
         public Entry(NodeName node, long version) {

@@ -67,6 +67,6 @@ public record PoolRules(
         require(
                 binding == Binding.BY_CLAIM || minFree == 0 && stopped == 0,
                 "`min-free` must be 0 for a pool without the Carrel agent,"
-                        + " because the agent is required to start machines in advance");
+                        + " because only machines with the agent can be started in advance");
     }
 }

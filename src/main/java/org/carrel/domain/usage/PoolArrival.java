@@ -19,7 +19,7 @@ public record PoolArrival(
         AppId pool, UserId user, Set<String> groups, String type, Instant from, Instant until, boolean given) {
     public PoolArrival {
         groups = Set.copyOf(groups);
-        require(!until.isBefore(from), "a machine's assignment time cannot be earlier than the time of the request");
+        require(!until.isBefore(from), "the wait for a machine cannot end before it starts");
     }
 
     /// The same, as another manager knew it too.

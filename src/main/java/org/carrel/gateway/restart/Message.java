@@ -96,7 +96,7 @@ public sealed interface Message {
     record Use(Holder holder, int connections) {
         public Use {
             requireNonNull(holder);
-            require(connections > 0, "a user's connection count for a session must be at least 1");
+            require(connections > 0, "the number of connections from a user to a session must be at least 1");
         }
     }
 

@@ -45,8 +45,8 @@ public final class DockerLauncher implements Launcher {
     /// of what the engine said about which containers run
     private static final Duration LIST_AGE = Duration.ofMillis(200);
 
-    private static final String ROOTLESS = "this node cannot run containers because its container engine is"
-            + " rootless. A rootless engine cannot run sessions as separate users; set"
+    private static final String ROOTLESS = "this node's container engine is rootless, so it cannot run each"
+            + " user's sessions under a separate uid. To use containers, set"
             + " node.docker.socket to the socket of an engine that runs as root";
     /// From here on what is mounted below a read-only mount is read-only too.
     /// Source: Engine API, "Version history", v1.44
@@ -231,8 +231,8 @@ public final class DockerLauncher implements Launcher {
                 Version.parse(engine.get("/version").path("ApiVersion").asText("1"));
         if (version.compareTo(ALL_BELOW) >= 0) return;
         log.warn(
-                "a read-only volume contains mounted file systems that remain writable, because"
-                        + " Docker Engine is older than version 25 volume={} writable_mounts={}",
+                "file systems mounted inside a read-only volume are still writable; Docker"
+                        + " Engine 25 or later would make them read-only volume={} writable_mounts={}",
                 mount.source(),
                 below);
     }

@@ -39,7 +39,7 @@ public record Directories(
         rservers = List.copyOf(rservers);
         require(
                 rservers.size() <= RSERVERS_MOST,
-                "all apps together can use at most " + RSERVERS_MOST + " different values for the `rserver` setting");
+                "the apps' `rserver` settings can name at most " + RSERVERS_MOST + " different servers in total");
         require(
                 run.toString().length() <= 75,
                 "the directory path is too long for Unix sockets (at most 75 characters): " + run);

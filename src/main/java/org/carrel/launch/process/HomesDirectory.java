@@ -221,7 +221,9 @@ final class HomesDirectory implements StoredCopies {
             labels.write(name(previous), label);
             return true;
         });
-        if (!isDone) throw new IOException("the replica of " + previous.user() + " was set aside during the transfer");
+        if (!isDone)
+            throw new IOException(
+                    "the replica of the home directory of " + previous.user() + " was set aside during the transfer");
     }
 
     /// Sets the home aside for good.
@@ -280,7 +282,8 @@ final class HomesDirectory implements StoredCopies {
     Unsealed unseal(StoredCopy held, Owner user) throws IOException, InterruptedException {
         Path directory = homes.resolve(name(held));
         if (held.kind() != Kind.HELD || !labels.read(name(held)).equals(held.label()))
-            throw new IOException(directory + " is no longer waiting to be returned");
+            throw new IOException(
+                    directory + " cannot be moved back into a home directory, because its status has changed");
         FileOwner before = owners.of(held.user());
         FileOwner after = owners.of(user);
         if (!before.equals(after)) HomeHandover.changeOwner(directory, before, after);

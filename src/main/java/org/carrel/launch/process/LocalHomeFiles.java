@@ -93,8 +93,8 @@ final class LocalHomeFiles implements HomeFiles {
         boolean isOthersHome =
                 home.isOfOtherAccountThan(request.account()) && !directory.isOfSystemAccount(at(request.user()));
         if (isOthersHome || replica.isOfOtherAccountThan(request.account()))
-            throw new IOException("this node has files of another account with the name " + request.user()
-                    + ", and has not set them aside yet; try again in a minute");
+            throw new IOException("this node still has the files of another account that was also named "
+                    + request.user() + ". Carrel must move them away first; try again in a minute");
         return home;
     }
 

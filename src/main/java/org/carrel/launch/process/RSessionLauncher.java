@@ -252,9 +252,8 @@ public final class RSessionLauncher implements Launcher {
                 && isRoots(path)
                 && !directories.rservers().contains(path);
         return unknown
-                ? Optional.of("Carrel cannot access the socket of RStudio Server, because the app's"
-                        + " `rserver` setting was changed after Carrel started. Carrel can gain access"
-                        + " to the socket only at startup. Run `carrel upgrade`, or restart Carrel")
+                ? Optional.of("the app's `rserver` setting has changed, but Carrel can gain access to the socket"
+                        + " of RStudio Server only at startup. Run `carrel upgrade`, or restart Carrel")
                 : Optional.empty();
     }
 

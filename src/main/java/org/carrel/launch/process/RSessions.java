@@ -209,7 +209,7 @@ final class RSessions {
         try {
             return newest(lines(account.get()), Instant.now());
         } catch (IOException unreadable) {
-            log.debug("files of an rsession can't be read uid={} cause={}", uid, unreadable.toString());
+            log.debug("could not read the files of an rsession process uid={} cause={}", uid, unreadable.toString());
             return Optional.empty();
         }
     }

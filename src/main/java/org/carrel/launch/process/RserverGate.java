@@ -140,8 +140,8 @@ final class RserverGate implements Closeable {
                     SocketChannel asker = from.accept();
                     if (!room.tryAcquire()) {
                         log.warn(
-                                "refused a connection to RStudio Server because Carrel is already"
-                                        + " relaying the maximum number of connections connections={}",
+                                "refused a connection to RStudio Server because"
+                                        + " Carrel's connection limit was reached connections={}",
                                 MOST_CONNECTIONS);
                         asker.close();
                         continue;
@@ -179,7 +179,7 @@ final class RserverGate implements Closeable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            log.debug("connection to rserver broke off because={}", e.toString());
+            log.debug("the connection to RStudio Server failed because={}", e.toString());
         }
     }
 

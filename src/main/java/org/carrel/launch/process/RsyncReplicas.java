@@ -156,7 +156,8 @@ final class RsyncReplicas implements ReplicaFiles {
             if (label.lineage().isEmpty()
                     && previous.content() == Content.FILES
                     && HomesDirectory.content(incoming) == Content.EMPTY)
-                throw new IOException("the home directory of " + user + " is empty, so its replica was not replaced");
+                throw new IOException("the home directory of " + user
+                        + " is empty, so Carrel kept the existing replica instead of overwriting it");
             replica.run(FLUSH, incoming);
             homes.commit(previous, label.with(transfer.withMissing(missing)), transfer.at());
         } finally {
