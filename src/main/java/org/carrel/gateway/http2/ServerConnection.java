@@ -83,7 +83,7 @@ public final class ServerConnection {
         this.cutter = new FrameCutter(fields.decoder());
         this.out = new FrameWriter(channel, owner::wantsFlush);
         this.turns = new SendTurns(channel, owner::wantsFlush);
-        this.unreadUploads = new UnreadUploads(out, stream -> table.sendReset(stream, NO_ERROR));
+        this.unreadUploads = new UnreadUploads(out, STREAMS, stream -> table.sendReset(stream, NO_ERROR));
         out.settings(STREAMS, fields.mostListBytes());
         out.windowUpdate(0, RECEIVE_WINDOW - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
     }

@@ -14,17 +14,19 @@ final class UnreadUploads {
     private static final long RESET_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final FrameWriter out;
+    private final int maxStreams;
     private final IntConsumer reset;
     private final Map<Integer, Long> deadlines = new HashMap<>();
     private long now;
 
-    UnreadUploads(FrameWriter out, IntConsumer reset) {
+    UnreadUploads(FrameWriter out, int maxStreams, IntConsumer reset) {
         this.out = out;
+        this.maxStreams = maxStreams;
         this.reset = reset;
     }
 
     void add(int stream) {
-        if (deadlines.size() >= ServerConnection.STREAMS) {
+        if (deadlines.size() >= maxStreams) {
             reset.accept(stream);
             return;
         }
