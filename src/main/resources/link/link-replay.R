@@ -3,7 +3,10 @@
 # only collected at first, and are compacted in batches.
 
 FLUSH <- c('{"errors":', '{"values":')
-REPLAYED <- c(FLUSH, '{"config":', '{"custom":', '{"modal":', '{"shiny-')
+# Other custom messages are not replayed, because they may contain a login cookie, run a script or press a button.
+DISPLAY_MESSAGES <- c("leaflet-calls", "datatable-calls", "plotly-calls", "waiter-show", "waiter-update", "waiter-hide",
+  paste0("shinyjs-", c("show", "hide", "toggle", "addClass", "removeClass", "toggleClass", "enable", "disable", "toggleState", "html")))
+REPLAYED <- c(FLUSH, sprintf('{"custom":{"%s":', DISPLAY_MESSAGES), '{"config":', '{"modal":', '{"shiny-')
 BATCH_BYTES <- 512 * 1024
 MAX_REPLAYED <- 2000 # messages
 MAX_INPUTS <- 10000

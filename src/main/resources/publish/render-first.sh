@@ -18,7 +18,7 @@ if [ -z "${CARREL_WORKING_COPY:-}" ]; then
 fi
 sh "${0%/*}/render.sh" "$kind" in-place
 # Rendered files are not users' data, so they are added to the files that collect.pl does not report.
-[ -z "${CARREL_WORKING_COPY:-}" ] || find . -type f -printf '%s %Ts %P\0' >>"$TMPDIR/.app/copied"
+[ -z "${CARREL_WORKING_COPY:-}" ] || find . -type f -printf '%s %Ts %P\0' >>"$TMPDIR/carrel-app/copied"
 CARREL_ENTRY=$(cat "$TMPDIR/result/.entry")
 export CARREL_ENTRY
 case $kind in

@@ -48,7 +48,7 @@ export function appUse(action) {
     show(live, items.filter(isUse), items.length === MOST);
     const path = `/apps/${encodeURIComponent(app)}/written-files`;
     const files = await get(path);
-    written.hidden = files.items.length === 0;
+    written.hidden = files.items.length + files.unreachable.length === 0;
     if (!written.hidden) await (await import("./writtenfiles.js")).showWrittenFiles(written, path, files);
     return live.filter(isUse);
   }

@@ -1,7 +1,9 @@
 # Runs a command in a private, writable copy of the working directory (docs/adr/0062): copy.pl MODE COMMAND...
-# With the mode `keep-writable`, whatever the session can already write to is used in place.
+# With the mode `keep-writable`, whatever the session can already write to is used in place. The mode `fetched` is
+# the same, except that the app has no files in its parent directory. The mode `copy-all` uses nothing in place.
 # Uses only modules of Debian's perl-base.
 use strict;
+use POSIX ();
 
 my $MAX_FILE_BYTES = 64 << 20;
 my $MAX_BYTES = 128 << 20;
@@ -10,11 +12,20 @@ my $LIBRARIES = qr/^(\.git|\.venv|venv|renv|packrat|node_modules)\z/;
 
 my ($mode, @command) = @ARGV;
 my $original = readlink('/proc/self/cwd');
-my $base = "$ENV{TMPDIR}/.app";
+my $base = "$ENV{TMPDIR}/carrel-app";
 my $copy = "$base/root$original";
 my ($bytes, $entries, @too_large, @copied) = (0, 0);
 
-sub stays_in_place { $mode eq 'keep-writable' && -w $_[0] }
+# Perl's -r and -w ignore ACLs.
+sub is_readable { POSIX::access($_[0], POSIX::R_OK) }
+
+sub is_writable { POSIX::access($_[0], POSIX::W_OK) }
+
+sub stays_in_place { $mode ne 'copy-all' && is_writable($_[0]) }
+
+# Links cannot replace a parent in which the app may create files, or whose entries are unknown. A sticky parent such as
+# /tmp is writable for everybody, not for the sake of this app.
+sub needs_real_parent { $mode eq 'keep-writable' && (!is_readable('..') || is_writable('..') && !-k '..') }
 
 sub names_in {
   opendir(my $directory, $_[0]) or return;
@@ -65,7 +76,7 @@ sub copy_entry {
     make_link(readlink($path), "$copy/$path");
     return;
   }
-  my $is_wanted = -r $path && !stays_in_place($path) && $path !~ $LIBRARIES;
+  my $is_wanted = is_readable($path) && !stays_in_place($path) && $path !~ $LIBRARIES;
   if ($is_wanted && -d $path) {
     my @names = names_in($path);
     if ($entries + @names <= $MAX_ENTRIES) {
@@ -87,7 +98,8 @@ sub copy_entry {
 }
 
 sub enter_copy {
-  -r '.' or die "the directory is not readable\n";
+  is_readable('.') or die "the directory is not readable\n";
+  die "its parent directory is writable or cannot be listed\n" if needs_real_parent();
   my @queue = names_in('.');
   ($entries = @queue) <= $MAX_ENTRIES or die "the directory has more than $MAX_ENTRIES entries\n";
   link_parents();

@@ -25,6 +25,7 @@ server <- function(input, output, session) {
   session$onSessionEnded(function() message("SESSION ENDED ", number))
   tell("page", number)
   observeEvent(input$say, tell("said", input$say))
+  observeEvent(input$hide, tell("shinyjs-hide", input$hide, number))
   output$shown <- renderText(input$show)
   outputOptions(output, "shown", suspendWhenHidden = FALSE)
   observeEvent(input$promise, promises::promise(function(resolve, reject) {

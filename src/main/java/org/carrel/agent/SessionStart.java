@@ -190,6 +190,10 @@ final class SessionStart {
         app.storage()
                 .flatMap(agentParts.launcher()::home)
                 .ifPresent(home -> all.put(Hosting.DATA_DIRECTORY, home.toString()));
+        // Programs cache credentials in HOME, so the app's users must not share it.
+        if (app.storage().isPresent())
+            all.putIfAbsent(
+                    "HOME", launcher.directory(session.id()).resolve("tmp").toString());
         if (accessToken)
             all.put(
                     ACCESS_TOKEN_VARIABLE,

@@ -25,6 +25,7 @@ record WrittenFileArchive(List<WrittenFilesInfo.WrittenFile> listed, int count, 
         Set<String> names = new HashSet<>();
         long bytesLeft = WrittenFiles.MAX_BYTES;
         for (int number = 0; number < Math.min(count, WrittenFiles.MAX_FILES); number++) {
+            if (from.available() == 0) break; // A listing without content has only the first names.
             String path = safe(new String(from.readNBytes(from.readUnsignedShort()), StandardCharsets.UTF_8));
             long size = from.readLong();
             if (!from.readBoolean()) {

@@ -5,6 +5,8 @@ import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -54,20 +56,53 @@ public record WrittenFileStore(Path directory, long maxBytes) implements Written
         if (Files.size(collected) == 0) return;
         String name = WrittenFiles.keyOf(session.app(), session.publishedApp()) + "."
                 + ChronoUnit.MICROS.between(Instant.EPOCH, endedAt) + "." + session.id();
+        Path zip = directory.resolve(name + ".zip");
+        try {
+            createDirectory();
+            report(
+                    name,
+                    session,
+                    endedAt,
+                    convert(
+                            collected,
+                            Files.newOutputStream(
+                                    zip,
+                                    StandardOpenOption.CREATE,
+                                    StandardOpenOption.TRUNCATE_EXISTING,
+                                    StandardOpenOption.DSYNC)));
+        } catch (ClosedByInterruptException closing) {
+            throw closing; // The agent tries again after its restart.
+        } catch (IOException failed) {
+            log.warn(
+                    "could not archive the files that a session wrote session={} cause={}",
+                    session.id(),
+                    failed.toString());
+            Files.deleteIfExists(zip);
+            WrittenFileArchive lost = convert(collected, OutputStream.nullOutputStream());
+            // On a full disk, this makes room for the report.
+            Files.write(collected, new byte[0]);
+            createDirectory();
+            report(name, session, endedAt, new WrittenFileArchive(lost.listed(), lost.count(), 0));
+        }
+        Files.write(collected, new byte[0]);
+        makeRoom();
+    }
+
+    private void createDirectory() throws IOException {
         Files.createDirectories(
                 directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        WrittenFileArchive archive;
-        try (var from = new DataInputStream(new BufferedInputStream(Files.newInputStream(collected)));
-                var to = new ZipOutputStream(new BufferedOutputStream(
-                        Files.newOutputStream(
-                                directory.resolve(name + ".zip"),
-                                StandardOpenOption.CREATE,
-                                StandardOpenOption.TRUNCATE_EXISTING,
-                                StandardOpenOption.DSYNC),
-                        PIECE_BYTES))) {
+    }
+
+    private static WrittenFileArchive convert(Path collected, OutputStream zip) throws IOException {
+        try (zip;
+                var from = new DataInputStream(new BufferedInputStream(Files.newInputStream(collected)));
+                var to = new ZipOutputStream(new BufferedOutputStream(zip, PIECE_BYTES))) {
             to.setLevel(Deflater.BEST_SPEED);
-            archive = WrittenFileArchive.write(from, to);
+            return WrittenFileArchive.write(from, to);
         }
+    }
+
+    private void report(String name, Session session, Instant endedAt, WrittenFileArchive archive) throws IOException {
         Report report = new Report(
                 session.id().value(),
                 session.owner().remembered().value(),
@@ -77,19 +112,16 @@ public record WrittenFileStore(Path directory, long maxBytes) implements Written
                 archive.kept(),
                 null);
         AtomicFile.replace(directory.resolve(name + ".json"), Json.bytes(report));
-        Files.write(collected, new byte[0]);
         log.info(
                 "saved the files that a session wrote session={} app={} files={} kept={}",
                 session.id(),
                 session.app(),
                 archive.count(),
                 archive.kept());
-        makeRoom();
     }
 
     /// Deletes the oldest archives of the app that uses the most space, so that one app's caches do not displace
-    /// another
-    /// app's survey responses. The reports stay.
+    /// another app's survey responses. The reports stay.
     private void makeRoom() throws IOException {
         Map<String, Deque<Path>> archives = new HashMap<>();
         Map<String, Long> bytes = new HashMap<>();

@@ -130,12 +130,14 @@ final class AppReader {
     private final AppKinds kinds;
     private final HostClaims hosts;
     private final ContainerReader containers;
+    private final boolean hasSessionTokens;
 
     /// @param hosts shared by all readers of one configuration
-    AppReader(AppKinds kinds, HostClaims hosts, ContainerReader containers) {
+    AppReader(AppKinds kinds, HostClaims hosts, ContainerReader containers, List<ProviderSettings> providers) {
         this.kinds = kinds;
         this.hosts = hosts;
         this.containers = containers;
+        this.hasSessionTokens = providers.stream().anyMatch(ProviderSettings::givesSessionTokens);
     }
 
     /// @param base what a relative path begins at
@@ -213,7 +215,10 @@ final class AppReader {
                 || where.files().orElse(false)
                 || kind.filter(it -> kinds.has(it, KindTrait.KEEPS_FILES)).isPresent();
         Hosting hosting = HostingReader.read(
-                section, path.map(Path::of), HostingReader.conflict(launching, service.isPresent(), hasUsersFiles));
+                section,
+                path.map(Path::of),
+                HostingReader.conflict(launching, service.isPresent(), hasUsersFiles),
+                hasSessionTokens);
         section.done();
         if (kind.isEmpty() && !section.has("kind"))
             section.error("kind", "is missing; set it to one of " + String.join(", ", kinds.names()));

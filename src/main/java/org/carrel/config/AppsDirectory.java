@@ -36,6 +36,7 @@ final class AppsDirectory {
     private final AppKinds kinds;
     private final HostClaims hosts;
     private final ContainerReader containers;
+    private final List<ProviderSettings> providers;
 
     AppsDirectory(Settings settings, AppKinds kinds) {
         this.directory = settings.appsDirectory();
@@ -43,6 +44,7 @@ final class AppsDirectory {
         this.kinds = kinds;
         this.hosts = HostClaims.of(settings);
         this.containers = ContainerReader.of(settings.node().docker().images());
+        this.providers = settings.providers();
     }
 
     /// @param app empty when the directory was meant as an app and is wrong
@@ -142,7 +144,8 @@ final class AppsDirectory {
         Given given = new Given(kind(child, tree), Optional.of(child.toString()), title);
         Optional<App> app = own.hasErrors()
                 ? Optional.empty()
-                : new AppReader(kinds, hosts, containers).read(id, new SectionReader(tree, "", own), child, given);
+                : new AppReader(kinds, hosts, containers, providers)
+                        .read(id, new SectionReader(tree, "", own), child, given);
         SettingsReport report = own.report();
         findings.addAll(report);
         // The directory may be a symbolic link. The paths that its settings name are not recorded, because a backup

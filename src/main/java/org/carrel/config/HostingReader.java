@@ -30,21 +30,28 @@ public final class HostingReader {
         SettingsTree.Fields tree = SettingsTree.Fields.empty(SourcePosition.of(AppsDirectory.FRAGMENT));
         if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
             tree = YamlTree.file(file, AppsDirectory.FRAGMENT, findings).orElse(tree);
-        Hosting hosting = read(new SectionReader(tree, "", findings), Optional.of(directory), Optional.empty());
+        Hosting hosting = read(new SectionReader(tree, "", findings), Optional.of(directory), Optional.empty(), false);
         if (findings.hasErrors())
             throw new IllegalArgumentException(findings.report().lines().getFirst());
         return hosting;
     }
 
     /// @param conflict another setting of the app that rules out storage
-    static Hosting read(SectionReader section, Optional<Path> directory, Optional<String> conflict) {
+    /// @param hasSessionTokens sessions would lose their access tokens, so storage must be requested explicitly
+    static Hosting read(
+            SectionReader section, Optional<Path> directory, Optional<String> conflict, boolean hasSessionTokens) {
         boolean isRequested = section.flag("storage");
         if (isRequested) conflict.ifPresent(other -> section.error("storage", "cannot be used with " + other));
         boolean isImplied = !section.has("storage")
                 && conflict.isEmpty()
                 && directory.filter(HostingReader::hasServerBookmarks).isPresent();
+        if (isImplied && hasSessionTokens)
+            section.warning(
+                    "storage",
+                    "is needed for this app's server bookmarks, but turns off `session-tokens` for the app;"
+                            + " set it to true or false");
         return new Hosting(
-                isRequested || isImplied,
+                isRequested || (isImplied && !hasSessionTokens),
                 section.flag("working-copy") || !section.has("working-copy"),
                 section.flag("whole-query"));
     }

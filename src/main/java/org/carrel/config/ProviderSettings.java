@@ -42,6 +42,10 @@ public record ProviderSettings(ProviderId id, String title, GroupMapping groups,
         return List.copyOf(providers);
     }
 
+    public boolean givesSessionTokens() {
+        return way instanceof OidcSettings oidc && oidc.sessionTokens();
+    }
+
     private static Optional<ProviderId> id(SectionReader section, String name) {
         try {
             return Optional.of(new ProviderId(name));

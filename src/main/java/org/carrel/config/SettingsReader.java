@@ -100,7 +100,7 @@ final class SettingsReader {
         Optional<Settings.Tls> tls = tls(top, base);
         if (!loopback && !insecure && !top.has("tls")) refusePlainHttp(top, listen, proxies);
         List<PoolSettings> pools = PoolReader.read(top, base);
-        Offered offered = apps(top, base, new HostClaims(hosts, domain), pools, node.capacity());
+        Offered offered = apps(top, base, new HostClaims(hosts, domain), pools, node.capacity(), providers);
         SectionReader homes = top.sectionOrEmpty("homes");
         Settings settings = new Settings(
                 listen,
@@ -354,10 +354,16 @@ final class SettingsReader {
 
     private record Offered(List<App> apps, List<MachineApp> machines) {}
 
-    private Offered apps(SectionReader top, Path base, HostClaims hosts, List<PoolSettings> pools, Capacity capacity) {
+    private Offered apps(
+            SectionReader top,
+            Path base,
+            HostClaims hosts,
+            List<PoolSettings> pools,
+            Capacity capacity,
+            List<ProviderSettings> providers) {
         List<MachineApp> machines = new ArrayList<>();
         List<App> apps = new ArrayList<>();
-        AppReader reader = new AppReader(kinds, hosts, ContainerReader.ofAnyImage());
+        AppReader reader = new AppReader(kinds, hosts, ContainerReader.ofAnyImage(), providers);
         SectionReader section = top.sectionOrEmpty("apps");
         if (section.keys().size() > APPS_MOST) top.error("apps", "can have at most " + APPS_MOST + " apps");
         else

@@ -20,6 +20,7 @@ import org.carrel.domain.course.Forecast.Finding;
 import org.carrel.domain.course.Forecast.Kind;
 import org.carrel.domain.course.Meeting;
 import org.carrel.domain.course.TrialPlacement;
+import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.placement.HomeLocation;
 import org.carrel.domain.placement.KnownNode;
@@ -192,9 +193,10 @@ public final class CoursePlanner {
             else if (node.draining()) findings.add(new Finding(Kind.DRAINED, name, 0));
             else if (unplaced.sessions().stream().anyMatch(it -> node.load().weightFor(it.demand()) == most))
                 findings.add(new Finding(Kind.NODE_LIMIT, name, most));
-            HomeLocation here = new HomeLocation.Local(Optional.of(node.name()));
+            Optional<NodeName> here = Optional.of(node.name());
             int bound = (int) unplaced.sessions().stream()
-                    .filter(it -> it.home().equals(here))
+                    .filter(it -> it.home() instanceof HomeLocation.Local local
+                            && local.node().equals(here))
                     .map(it -> it.key().owner())
                     .distinct()
                     .count();

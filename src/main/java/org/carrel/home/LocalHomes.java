@@ -55,7 +55,8 @@ public final class LocalHomes implements Homes {
     public HomeLocation of(SessionKey key) {
         return homeOwner
                 .apply(key)
-                .<HomeLocation>map(owner -> new HomeLocation.Local(registry.of(owner)))
+                .<HomeLocation>map(owner -> new HomeLocation.Local(
+                        registry.of(owner), Optional.of(owner).filter(it -> it.is(Owner.Role.STORAGE))))
                 .orElse(HomeLocation.SHARED);
     }
 

@@ -25,14 +25,18 @@ public final class WorkingCopy {
             KindDriver.Plan plan, KindDriver driver, App app, Owner owner, KindDriver.Site site) {
         // Forked sessions serve files from their parent's directory, and can outlive the parent.
         if (plan.directory().isEmpty() || owner.is(Owner.Role.ITSELF) || !appliesTo(app, driver)) return plan;
-        String mode = app.launching().published().isPresent() ? "copy-all" : "keep-writable";
         List<String> argv =
-                new ArrayList<>(List.of(PERL, site.baseDirectory() + "/" + Launcher.WORKING_COPY_SCRIPT, mode));
+                new ArrayList<>(List.of(PERL, site.baseDirectory() + "/" + Launcher.WORKING_COPY_SCRIPT, mode(app)));
         argv.addAll(plan.argv());
         Map<String, String> files = new HashMap<>(plan.files());
         files.putAll(FILES);
         return new KindDriver.Plan(
                 argv, plan.environment(), plan.directory(), files, plan.inject(), plan.probe(), plan.port());
+    }
+
+    private static String mode(App app) {
+        if (app.launching().published().isPresent()) return "copy-all";
+        return app.source().isPresent() ? "fetched" : "keep-writable";
     }
 
     private static boolean appliesTo(App app, KindDriver driver) {

@@ -11,9 +11,11 @@ import org.carrel.api.ApiWords;
 import org.carrel.api.WrittenFilesInfo;
 import org.carrel.api.WrittenFilesInfo.Report;
 import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Published;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.publish.AppRecord;
 import org.carrel.domain.session.SessionId;
 import org.carrel.http.Answer;
 import org.carrel.port.AppCatalog;
@@ -120,9 +122,14 @@ record WrittenFileResources(AppCatalog catalog, Views views, Nodes nodes, Audit 
     }
 
     private Optional<String> managedApp(ApiCall call) {
-        return Optional.of(call.name("id"))
-                .filter(AppId::isWellFormed)
-                .flatMap(id -> catalog.definition(new AppId(id)))
+        if (!AppId.isWellFormed(call.name("id"))) return Optional.empty();
+        AppId id = new AppId(call.name("id"));
+        Optional<App> definition = catalog.definition(id);
+        // Administrators can name a removed app, or the GUID of a removed published app.
+        if (definition.isEmpty() && call.asker().isAdmin())
+            return Optional.of(
+                    WrittenFiles.keyOf(id, Optional.of(id.value()).filter(AppRecord.GUID.asMatchPredicate())));
+        return definition
                 .filter(app -> app.audience().isManagedBy(call.asker()))
                 .map(app ->
                         WrittenFiles.keyOf(app.id(), app.launching().published().map(Published::guid)));

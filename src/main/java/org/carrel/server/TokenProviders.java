@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.carrel.config.OidcSettings;
 import org.carrel.config.ProviderSettings;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.ProviderId;
@@ -19,7 +18,7 @@ record TokenProviders(Set<ProviderId> those, Function<UserId, Optional<Registere
     static TokenProviders of(List<ProviderSettings> providers, Function<UserId, Optional<RegisteredUser>> users) {
         return new TokenProviders(
                 providers.stream()
-                        .filter(it -> it.way() instanceof OidcSettings oidc && oidc.sessionTokens())
+                        .filter(ProviderSettings::givesSessionTokens)
                         .map(ProviderSettings::id)
                         .collect(Collectors.toUnmodifiableSet()),
                 users);

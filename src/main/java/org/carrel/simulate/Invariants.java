@@ -110,7 +110,7 @@ final class Invariants {
 
     private void begun(SimulatedAgent agent, Session session) {
         line.begun(session.key());
-        if (world.homeOf(session.key()) instanceof HomeLocation.Local(var home)
+        if (world.homeOf(session.key()) instanceof HomeLocation.Local(var home, var _)
                 && home.filter(node -> !node.equals(agent.host.name)).isPresent())
             fail(
                     "home",

@@ -73,7 +73,7 @@ final class QueueWatch {
                 || agent.state().draining()
                 || !host.apps.contains(wanted.key().app())) return false;
         if (wanted.chosen().filter(node -> !node.equals(host.name)).isPresent()) return false;
-        if (wanted.home() instanceof HomeLocation.Local(var home)
+        if (wanted.home() instanceof HomeLocation.Local(var home, var _)
                 && home.filter(node -> !node.equals(host.name)).isPresent()) return false;
         long memory = wanted.demand().memoryBytes();
         int live = 0;

@@ -42,6 +42,8 @@ class WrittenFileStoreTest {
 
     private Path app;
     private WrittenFileStore store;
+    private int maxFiles = WrittenFiles.MAX_FILES;
+    private int maxBytes = WrittenFiles.MAX_BYTES;
 
     @BeforeEach
     void createApp() throws IOException {
@@ -92,6 +94,44 @@ class WrittenFileStoreTest {
     }
 
     @Test
+    void files_that_do_not_fit_on_the_disk_are_still_reported() throws Exception {
+        Path zip = Files.createDirectory(store.directory())
+                .resolve("survey." + ENDED.toEpochMilli() + "000." + ID + ".zip");
+        Files.createSymbolicLink(zip, Path.of("/dev/full"));
+        run("survey", "copy-all", "echo yes > answer");
+        WrittenFilesInfo.Report report = store.reports("survey", Instant.MAX).getFirst();
+        assertThat(report.files()).containsExactly(new WrittenFilesInfo.WrittenFile("answer", 4));
+        assertThat(report.kept()).isZero();
+        assertThat(zip).doesNotExist();
+    }
+
+    @Test
+    void a_short_listing_without_content_becomes_a_report() throws Exception {
+        maxFiles = 1;
+        maxBytes = -1;
+        run("survey", "copy-all", "touch a b");
+        WrittenFilesInfo.Report report = store.reports("survey", Instant.MAX).getFirst();
+        assertThat(report.files()).containsExactly(new WrittenFilesInfo.WrittenFile("a", 0));
+        assertThat(report.count()).isEqualTo(2);
+        assertThat(report.kept()).isZero();
+    }
+
+    @Test
+    void the_copy_adds_no_hidden_directory_to_the_path() throws Exception {
+        assertThat(run("survey", "copy-all", "pwd").replace(directory.toString(), ""))
+                .doesNotContain("/.");
+    }
+
+    @Test
+    void an_app_stays_in_place_if_links_cannot_replace_its_parent() throws Exception {
+        assertThat(isCopied("keep-writable", 0555)).isTrue();
+        assertThat(isCopied("keep-writable", 01777)).isTrue();
+        assertThat(isCopied("keep-writable", 0777)).isFalse();
+        assertThat(isCopied("keep-writable", 0111)).isFalse();
+        assertThat(isCopied("fetched", 0111)).isTrue();
+    }
+
+    @Test
     void the_largest_app_loses_its_archives_first_and_reports_expire_with_the_logs() throws Exception {
         run("survey", "copy-all", "touch answer");
         run("cache", "copy-all", "head -c 20000 /dev/urandom > cache");
@@ -101,6 +141,29 @@ class WrittenFileStoreTest {
         assertThat(store.reports("cache", ENDED)).isEmpty();
         store.deleteBefore(ENDED.plusSeconds(1));
         assertThat(store.directory()).isEmptyDirectory();
+    }
+
+    /// Starts a read-only app without root, because root can read and write everything.
+    private boolean isCopied(String mode, int parentPermissions) throws Exception {
+        String script = """
+                mkdir -p parent/app tmp; chmod 755 .; chmod 777 tmp; chmod 555 parent/app; chmod "$2" parent
+                [ "$(id -u)" != 0 ] || drop='setpriv --reuid 65534 --regid 65534 --clear-groups'
+                (export TMPDIR="$PWD/tmp"; cd parent/app; $drop perl - "$1" pwd < "$0")
+                chmod -R u+rwx parent tmp; rm -r parent tmp
+                """;
+        Process shell = new ProcessBuilder(
+                        "sh",
+                        "-ec",
+                        script,
+                        SCRIPTS.resolve("copy.pl").toString(),
+                        mode,
+                        Integer.toOctalString(parentPermissions))
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(shell.waitFor()).as(output).isZero();
+        return output.contains("/carrel-app/");
     }
 
     /// @return the session's log
@@ -115,10 +178,7 @@ class WrittenFileStoreTest {
                 new NodeName("n1"),
                 ENDED,
                 new SessionState.Ended(new End.Stopped("ada"), ENDED));
-        store.keep(
-                session,
-                ENDED,
-                perl(tmp, "collect.pl", tmp.toString(), "" + WrittenFiles.MAX_FILES, "" + WrittenFiles.MAX_BYTES));
+        store.keep(session, ENDED, perl(tmp, "collect.pl", tmp.toString(), "" + maxFiles, "" + maxBytes));
         String text = Files.readString(log);
         // JUnit would warn about each link that leaves its temporary directory.
         new ProcessBuilder("sh", "-c", "chmod -R u+w \"$0\"; rm -r \"$0\"", tmp.toString())

@@ -37,13 +37,35 @@ class HostingReaderTest {
     }
 
     @Test
+    void server_bookmarks_do_not_take_access_tokens_away() {
+        Written written = new Written(app)
+                .file(app.resolve("survey/app.R"), "enableBookmarking('server')")
+                .file("""
+                sign-in:
+                  providers:
+                    uni: {kind: oidc, issuer: "https://login.uni.example", client-id: carrel, session-tokens: true}
+                apps:
+                  implied: {kind: shiny, path: survey}
+                  requested: {kind: shiny, path: survey, storage: true}
+                """);
+        assertThat(written.settings().apps())
+                .filteredOn(it -> it.storage().isPresent())
+                .extracting(it -> it.id().value())
+                .containsExactly("requested");
+        assertThat(written.said()).anyMatch(line -> line.contains("turns off `session-tokens`"));
+    }
+
+    @Test
     void storage_is_refused_for_sessions_that_several_users_share() throws IOException {
         SettingsReport.Collector findings = new SettingsReport.Collector();
         Path file = Files.writeString(app.resolve("carrel.yaml"), "storage: true");
         SectionReader section =
                 new SectionReader(YamlTree.file(file, "carrel.yaml", findings).orElseThrow(), "", findings);
         HostingReader.read(
-                section, Optional.empty(), HostingReader.conflict(Launching.ORDINARY.withSeats(5), false, false));
+                section,
+                Optional.empty(),
+                HostingReader.conflict(Launching.ORDINARY.withSeats(5), false, false),
+                false);
         assertThat(findings.report().lines()).singleElement().asString().contains("shared sessions");
     }
 }

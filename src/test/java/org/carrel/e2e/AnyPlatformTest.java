@@ -62,7 +62,7 @@ class AnyPlatformTest {
             }
             assertThat(page).contains("Django in ");
             // The path of a working copy ends with the path of its original.
-            Path used = Path.of(page.replaceAll("(?s).*Django in (?:[^<]*/\\.app/root)?([^<]+)<.*", "$1"));
+            Path used = Path.of(page.replaceAll("(?s).*Django in (?:[^<]*/carrel-app/root)?([^<]+)<.*", "$1"));
             assertThat(used).exists().hasFileName(used.getFileName().toString());
             assertThat(used.resolve("__pycache__")).as("it was prepared").isDirectory();
             assertThat(used.resolve(".git")).doesNotExist();

@@ -245,7 +245,7 @@ class HomesTest {
                     kind: web
                     storage: true
                     path: %6$s
-                    command: [sh, -c, 'echo x | tee note >> "$CARREL_DATA_DIR/all"; echo $(wc -l < ~/all) responses; exec "$@"',
+                    command: [sh, -c, 'echo x | tee note >> "$CARREL_DATA_DIR/all"; test -e ~/all || echo $(wc -l < "$CARREL_DATA_DIR/all") responses; exec "$@"',
                               survey, %4$s, -Xmx64m, -cp, %5$s, org.carrel.hello.Hello, --socket, "{socket}"]
                   desk:
                     kind: web

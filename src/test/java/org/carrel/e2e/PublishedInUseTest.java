@@ -124,7 +124,7 @@ class PublishedInUseTest {
         assertThat(sh(visit, "cat " + diary)).contains("Permission denied");
         assertThat(sh(visit, "touch written && echo $R_CONFIG_ACTIVE")).contains("rsconnect");
         // The path of a working copy ends with the path of its original.
-        assertThat(sh(visit, "env; touch ${PWD#*/.app/root}/written"))
+        assertThat(sh(visit, "env; touch ${PWD#*/carrel-app/root}/written"))
                 .contains(SECRET, "Permission denied")
                 .doesNotContain(at(0).token("ada"));
 

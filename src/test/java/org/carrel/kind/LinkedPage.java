@@ -30,12 +30,17 @@ final class LinkedPage implements AutoCloseable {
     }
 
     void hello() throws IOException {
+        join();
+        until("\"page\":");
+    }
+
+    /// Does not wait for the app's greeting, which is not replayed to guests.
+    void join() throws IOException {
         connection.send("h 1 new");
         String[] words = connection.receive().text().split(" ");
         id = words[3];
         key = words[4];
         message(INIT);
-        until("\"page\":");
     }
 
     /// Dials again and says where it stands. @return R's answer

@@ -357,13 +357,14 @@ class ShinyLinkTest {
                 LinkedPage viewer = new LinkedPage(app.dial("X-Carrel-Role: view"));
                 LinkedPage editor = new LinkedPage(app.dial("X-Carrel-Role: work"))) {
             owner.input("pin:shiny.password", "\"secret\"");
+            owner.input("hide", "\"panel\"");
             owner.input("show", "\"outdated\"");
             owner.until("outdated");
             String awkward = "\"é \\\"a\\\":{[\\\\\"";
             owner.input("show", awkward);
             owner.until(awkward);
 
-            viewer.hello();
+            viewer.join();
             String download = viewer.until("download/report").replaceAll(".*(session/\\w+/download/report).*", "/$1");
             viewer.until("\"shown\":" + awkward);
             viewer.input("say", "\"viewer\"");
@@ -371,15 +372,18 @@ class ShinyLinkTest {
             viewer.binaryInput("say", "\"viewer\"");
             assertThat(app.http("GET", download, "X-Carrel-Role: view\r\n", "")).startsWith("HTTP/1.1 403");
 
-            editor.hello();
+            editor.join();
+            editor.until("shinyjs-hide");
             editor.input("say", "\"automatic\"");
             editor.message(edit("editor"));
             for (LinkedPage page : List.of(owner, viewer, editor))
                 assertThat(page.until("\"said\"")).contains("editor");
             assertThat(viewer.messages)
                     .extracting(Message::text)
-                    .contains("{\"custom\":{\"page\":\"1\"}}")
-                    .noneMatch(text -> text.contains("secret") || text.contains("outdated"));
+                    .contains("{\"custom\":{\"shinyjs-hide\":\"panel 1\"}}")
+                    .noneMatch(text -> text.contains("{\"custom\":{\"page\"")
+                            || text.contains("secret")
+                            || text.contains("outdated"));
 
             owner.connection.send("b");
             editor.connection.send("b");

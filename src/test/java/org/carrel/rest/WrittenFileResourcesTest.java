@@ -24,6 +24,17 @@ class WrittenFileResourcesTest {
     }
 
     @Test
+    void only_administrators_get_the_files_of_a_removed_app() throws Exception {
+        String archive = ARCHIVE.replace("faithful", "removed");
+        assertThat(ApiHouse.body(asAdmin(LIST.replace("faithful", "removed")))
+                        .at("/items/0/url")
+                        .asText())
+                .isEqualTo(archive);
+        assertThat(asAdmin(archive).status()).isEqualTo(200);
+        assertThat(house.ask(TestRequest.get(archive).as("ada")).status()).isEqualTo(404);
+    }
+
+    @Test
     void a_large_archive_comes_in_pieces_and_is_never_truncated_silently() throws Exception {
         house.writtenBytes = WrittenFiles.PIECE_BYTES + 7;
         assertThat(asAdmin(ARCHIVE).status()).isEqualTo(409);

@@ -15,10 +15,9 @@ public final class Eligibility {
                 .chosen()
                 .filter(node -> !node.equals(knownNode.name()))
                 .isPresent()) return Optional.of("is not the selected server");
-        if (placementRequest.home() instanceof HomeLocation.Local(var home)
+        if (placementRequest.home() instanceof HomeLocation.Local(var home, var _)
                 && home.filter(node -> !node.equals(knownNode.name())).isPresent())
-            return Optional.of("does not have the home directory of "
-                    + placementRequest.key().owner());
+            return Optional.of("does not have the home directory of " + placementRequest.homeOwner());
         if (!knownNode.isUp()) return Optional.of("is not responding");
         if (knownNode.draining()) return Optional.of("is being drained");
         if (!knownNode.apps().contains(placementRequest.key().app()))

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.user.Owner;
 
 /// The members as one side knows them, and who of them is asked about a key.
 /// @param members each once
@@ -68,20 +69,24 @@ public record KnownNodes(List<KnownNode> members) {
     }
 
     /// Where a user without a home gets one: who has no files yet need not wait for a machine that is full. Among those
-    /// with room by the user alone, so that two first begins agree.
+    /// with room by the user alone, so that two first begins agree. An app's storage ignores load and demand,
+    /// which differ between the users who open the app together.
     public Optional<NodeName> newHome(PlacementRequest placementRequest) {
         PlacementRequest anywhere = placementRequest.with(new HomeLocation.Shared());
         List<KnownNode> able = members.stream()
                 .filter(member -> Eligibility.of(member, anywhere).isEmpty())
                 .toList();
+        Owner owner = placementRequest.homeOwner();
         List<KnownNode> roomy = able.stream()
-                .filter(member -> member.load().fits(placementRequest.demand()))
+                .filter(member -> owner.is(Owner.Role.STORAGE) || member.load().fits(placementRequest.demand()))
                 .toList();
         return RendezvousHash.order(
-                        List.of("home", placementRequest.key().owner().value()),
+                        List.of("home", owner.value()),
                         (roomy.isEmpty() ? able : roomy)
                                 .stream()
-                                        .map(member -> entrant(member, anywhere))
+                                        .map(member -> owner.is(Owner.Role.STORAGE)
+                                                ? new RendezvousHash.Entrant(member.name(), 1)
+                                                : entrant(member, anywhere))
                                         .toList())
                 .stream()
                 .findFirst();

@@ -251,7 +251,7 @@ final class PlacementChange {
     }
 
     private void nobody(Asking asking) {
-        if (wanted.home() instanceof HomeLocation.Local(var home)
+        if (wanted.home() instanceof HomeLocation.Local(var home, var _)
                 && home.isPresent()
                 && wanted.chosen().isEmpty()) {
             endToken(asking.given());

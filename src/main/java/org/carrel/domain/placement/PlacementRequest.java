@@ -6,6 +6,7 @@ import org.carrel.domain.app.Selection;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.user.Owner;
 
 /// What is to be placed, and what is asked of its node.
 /// @param demand what it is counted with
@@ -28,6 +29,11 @@ public record PlacementRequest(
     public static PlacementRequest of(SessionKey key, Resources demand) {
         return new PlacementRequest(
                 key, demand, Map.of(), Optional.empty(), new HomeLocation.Shared(), Strategy.SPREAD, Selection.NONE);
+    }
+
+    /// The owner of the home that the session uses: its user, or its app's storage.
+    public Owner homeOwner() {
+        return home instanceof HomeLocation.Local local ? local.storage().orElse(key.owner()) : key.owner();
     }
 
     public PlacementRequest on(NodeName node) {

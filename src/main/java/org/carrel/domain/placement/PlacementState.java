@@ -162,7 +162,7 @@ public final class PlacementState {
     /// Files may move while their user waits, as when a copy becomes the home. An attempt keeps the home it began with.
     /// @param home as it is known now
     public PlacementState following(HomeLocation home) {
-        if (!isResting() || !(home instanceof HomeLocation.Local(var node)) || node.isEmpty()) return this;
+        if (!isResting() || !(home instanceof HomeLocation.Local(var node, var _)) || node.isEmpty()) return this;
         Request moved = new Request(request.wanted().with(home), request.once(), request.asker());
         return new PlacementState(moved, knownNodes, phase, stage, notes);
     }
@@ -207,8 +207,8 @@ public final class PlacementState {
     }
 
     private static PlacementRequest withHome(PlacementRequest wanted, KnownNodes knownNodes) {
-        if (wanted.home() instanceof HomeLocation.Local(var node) && node.isEmpty())
-            return wanted.with(new HomeLocation.Local(knownNodes.newHome(wanted)));
+        if (wanted.home() instanceof HomeLocation.Local(var node, var storage) && node.isEmpty())
+            return wanted.with(new HomeLocation.Local(knownNodes.newHome(wanted), storage));
         return wanted;
     }
 }

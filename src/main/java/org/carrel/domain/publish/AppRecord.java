@@ -45,7 +45,7 @@ public record AppRecord(
     public static final String RIGHTS = "rights";
     public static final String TRUST = "trust";
 
-    private static final Pattern GUID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+    public static final Pattern GUID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
     public AppRecord {
         Require.matching(GUID, guid, "an app GUID");

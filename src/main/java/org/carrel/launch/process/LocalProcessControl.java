@@ -317,8 +317,7 @@ final class LocalProcessControl implements ProcessControl {
         cgroups.remove(identity.id());
         usage.forget(identity.id());
         new WrittenFileCollector(apart, gateway)
-                .collect(SessionDirectory.of(directories, identity.id()), identity.uid());
-        SessionDirectory.of(directories, identity.id()).empty(identity.uid(), removal);
+                .collectAndEmpty(SessionDirectory.of(directories, identity.id()), identity.uid(), removal);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package org.carrel.launch.process;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -25,34 +26,73 @@ import org.slf4j.LoggerFactory;
 record WrittenFileCollector(boolean apart, SessionDirectory.FileOwner gateway) {
     private static final Logger log = LoggerFactory.getLogger(WrittenFileCollector.class);
     private static final int TIMEOUT_SECONDS = 20;
+    private static final int MAX_NAMES = 50;
+    /// A size limit that even an empty file exceeds.
+    private static final int NO_CONTENT = -1;
 
-    /// A failure is only logged, because the session must be cleaned up in any case.
-    void collect(SessionDirectory session, int uid) throws InterruptedIOException {
-        if (!Files.exists(session.directory().resolve(Launcher.WORKING_COPY_SCRIPT)) || Files.exists(session.written()))
-            return;
-        Path unfinished = session.directory().resolve(".written");
+    private interface Step {
+        void run() throws IOException, InterruptedException;
+    }
+
+    private interface Content {
+        void writeTo(OutputStream to) throws IOException, InterruptedException;
+    }
+
+    /// Saves the files, and empties the session's directory in any case. If the disk is full or too slow, only the
+    /// names
+    /// are saved. They are written last, when the working copy no longer takes up space.
+    void collectAndEmpty(SessionDirectory session, int uid, UserRemoval removal) throws IOException {
+        ByteArrayOutputStream names = new ByteArrayOutputStream();
+        if (Files.exists(session.directory().resolve(Launcher.WORKING_COPY_SCRIPT))
+                && !Files.exists(session.written())) {
+            Content files = to -> run(command(session, WrittenFiles.MAX_FILES, WrittenFiles.MAX_BYTES), uid, to);
+            if (!attempt(session, () -> save(session, files)))
+                attempt(session, () -> run(command(session, MAX_NAMES, NO_CONTENT), uid, names));
+        }
+        try {
+            session.empty(uid, removal);
+        } finally {
+            if (names.size() > 0) attempt(session, () -> save(session, names::writeTo));
+        }
+    }
+
+    private void run(List<String> command, int uid, OutputStream to) throws IOException, InterruptedException {
         try (UserProgram collector =
-                UserProgram.start(apart ? OptionalInt.of(uid) : OptionalInt.empty(), command(session), Map.of())) {
+                UserProgram.start(apart ? OptionalInt.of(uid) : OptionalInt.empty(), command, Map.of())) {
             CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS).execute(collector::kill);
-            SessionDirectory.deleteFile(unfinished);
-            try (OutputStream file = Files.newOutputStream(SessionDirectory.create(unfinished, 0600, ""))) {
-                collector.output().transferTo(file);
-            }
+            collector.output().transferTo(to);
             collector.end("could not read the working copy");
-            gateway.take(unfinished);
-            Files.move(unfinished, session.written(), StandardCopyOption.ATOMIC_MOVE);
+        }
+    }
+
+    private void save(SessionDirectory session, Content content) throws IOException, InterruptedException {
+        Path unfinished = session.directory().resolve(".written");
+        SessionDirectory.deleteFile(unfinished);
+        try (OutputStream file = Files.newOutputStream(SessionDirectory.create(unfinished, 0600, ""))) {
+            content.writeTo(file);
+        }
+        gateway.take(unfinished);
+        Files.move(unfinished, session.written(), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /// @return whether the step succeeded
+    private static boolean attempt(SessionDirectory session, Step step) throws InterruptedIOException {
+        try {
+            step.run();
+            return true;
         } catch (IOException failed) {
             log.warn(
                     "could not save the files that a session wrote session={} cause={}",
                     session.directory().getFileName(),
                     failed.toString());
+            return false;
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while saving the files that a session wrote");
         }
     }
 
-    private static List<String> command(SessionDirectory session) throws IOException {
+    private static List<String> command(SessionDirectory session, int maxFiles, int maxBytes) throws IOException {
         try (InputStream script = WrittenFileCollector.class.getResourceAsStream("/workingcopy/collect.pl")) {
             if (script == null) throw new IOException("collect.pl is missing from this Carrel installation");
             return List.of(
@@ -60,8 +100,8 @@ record WrittenFileCollector(boolean apart, SessionDirectory.FileOwner gateway) {
                     "-e",
                     new String(script.readAllBytes(), StandardCharsets.UTF_8),
                     session.tmp().toString(),
-                    Integer.toString(WrittenFiles.MAX_FILES),
-                    Integer.toString(WrittenFiles.MAX_BYTES));
+                    Integer.toString(maxFiles),
+                    Integer.toString(maxBytes));
         }
     }
 }

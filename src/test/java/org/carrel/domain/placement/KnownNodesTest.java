@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.user.Owner;
 import org.junit.jupiter.api.Test;
 
 class KnownNodesTest {
@@ -127,6 +128,20 @@ class KnownNodesTest {
                         large.candidates(WISH).get(1),
                         large.candidates(WISH).get(2),
                         Machines.name("away")));
+    }
+
+    @Test
+    void all_users_choose_the_same_node_for_new_storage() {
+        KnownNodes nodes = Machines.knownNodes(n1, n2, n3);
+        Optional<Owner> storage = Optional.of(Owner.Role.STORAGE.of("desk"));
+        HomeLocation unplaced = new HomeLocation.Local(Optional.empty(), storage);
+        NodeName first = nodes.newHome(WISH.with(unplaced)).orElseThrow();
+        for (int i = 0; i < 30; i++)
+            assertThat(nodes.newHome(PlacementRequest.of(Machines.key("u" + i), Machines.DEMAND)
+                            .with(unplaced)))
+                    .contains(first);
+        assertThat(Eligibility.of(n1, WISH.with(new HomeLocation.Local(Optional.of(n2.name()), storage))))
+                .contains("does not have the home directory of _data.desk");
     }
 
     @Test
