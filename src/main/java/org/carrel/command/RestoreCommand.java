@@ -122,7 +122,7 @@ public final class RestoreCommand implements Callable<Integer> {
                     + " existing files were replaced. The old versions were kept with the suffix " + result.suffix()
                     + ".");
         for (Path link : result.files().refused())
-            System.out.println("The files below " + link + " were not restored, because it is a symbolic link that"
+            System.out.println("The files under " + link + " were not restored, because it is a symbolic link that"
                     + " belongs to another user. Remove the link, or make root its owner with `chown -h`, and"
                     + " restore again.");
         if (!result.name().value().equals(node.name()))

@@ -56,7 +56,7 @@ final class LaunchingReader {
         List<ExpectedUsers> calendar = CalendarReader.read(warm);
         warm.done();
         if (free <= most) return Optional.of(new Warm(free, most, ttl, calendar));
-        warm.error("min-free", "must be at most the value of `max` (" + most + "), not \"" + free + "\"");
+        warm.error("min-free", "must be at most `max` (" + most + "), not \"" + free + "\"");
         return Optional.empty();
     }
 

@@ -84,8 +84,7 @@ final class PoolReader {
                         "requires the Carrel agent on the pool's machines. Without the agent, a machine that was"
                                 + " launched in advance cannot be assigned to a user. To use the"
                                 + " agent, set `agent: 8786` and use an image with Carrel in /opt/carrel");
-        if (minFree > max)
-            section.error("min-free", "must be at most the value of `max` (" + max + "), not " + minFree);
+        if (minFree > max) section.error("min-free", "must be at most `max` (" + max + "), not " + minFree);
         for (String key : List.of("image", "type"))
             if (!section.has(key))
                 section.error(key, "is missing; a pool requires both `image` and `type` to launch machines");

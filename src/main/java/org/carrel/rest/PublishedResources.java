@@ -96,7 +96,7 @@ final class PublishedResources {
                         .answers(201, APP, "the app")
                         .fails(
                                 409,
-                                "you already own an app with this name, there are too many published apps, or "
+                                "possible causes: you already own an app with this name; there are too many published apps; or "
                                         + UNHEARD)
                         .by(refusing(this::create)),
                 Route.get(ONE, "showPublished", "Get a published app and its versions")

@@ -104,7 +104,7 @@ final class QuotaResources {
                         .fails(404, "the temporary quota increase does not exist")
                         .fails(
                                 503,
-                                "the node that stores the quota increase is not responding."
+                                "the extra quota is recorded on a node that is not responding."
                                         + " Only older versions of Carrel return this status")
                         .by(this::end));
     }

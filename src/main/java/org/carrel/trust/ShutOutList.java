@@ -78,7 +78,7 @@ public final class ShutOutList {
         map.forget((node, record) -> !isSigned(node, record));
         if (map.all().size() < stored) {
             log.warn(
-                    "node revocations that were not signed with this cluster's key were ignored count={}",
+                    "ignored node revocations that were not signed with this cluster's key count={}",
                     stored - map.all().size());
             map.compact();
         }

@@ -166,7 +166,7 @@ class PoolSettingsTest {
                                 + " machines. Without the agent, a machine that was launched in advance cannot be"
                                 + " assigned to a user. To use the agent, set `agent: 8786` and use an image with"
                                 + " Carrel in /opt/carrel",
-                        "carrel.yaml:5:15: error: pools.one.min-free must be at most the value of `max` (1), not 2",
+                        "carrel.yaml:5:15: error: pools.one.min-free must be at most `max` (1), not 2",
                         "carrel.yaml:7:11: error: pools.one.idle must be at least 5m, or `never`",
                         "carrel.yaml:8:19: error: pools.one.cost.month requires cost.hour (the hourly price of one machine) to calculate the monthly cost",
                         "carrel.yaml:9:5: error: unknown key \"colour\" in pools.one",

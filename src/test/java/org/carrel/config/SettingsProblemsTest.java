@@ -623,7 +623,7 @@ class SettingsProblemsTest {
                                 + " sessions with a home directory need a known user and cannot start in advance",
                         "carrel.yaml:4:39: error: apps.c.warm cannot be used for a"
                                 + " service, because a service runs permanently instead of starting for each user",
-                        "carrel.yaml:5:37: error: apps.d.warm.min-free must be at most the value of `max` (2), not \"5\"",
+                        "carrel.yaml:5:37: error: apps.d.warm.min-free must be at most `max` (2), not \"5\"",
                         "carrel.yaml:6:32: error: apps.e.warm.ttl must be from 1m to 7d, not \"1s\"",
                         "carrel.yaml:6:36: error: unknown key \"free\" in apps.e.warm",
                         "carrel.yaml:7:26: error: apps.f.warm must be a section, not \"3\"");

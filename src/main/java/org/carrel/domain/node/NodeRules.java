@@ -27,7 +27,7 @@ public record NodeRules(
         List<String> gpus) {
     public NodeRules {
         gpus = List.copyOf(gpus);
-        require(gpus.size() == capacity.total().gpus(), "the node must have exactly one GPU name for each of its GPUs");
+        require(gpus.size() == capacity.total().gpus(), "the number of GPU names must equal the number of GPUs");
         require(isPositive(reservationLife), "the reservation lifetime must be greater than 0");
         require(isPositive(launchGrace), "the launch grace period must be greater than 0");
         require(isPositive(stopPatience), "the stop timeout must be greater than 0");
