@@ -127,6 +127,9 @@ scenario_rstudio() {
     junit RStudioContractTest,RStudioInUseTest,RStudioTest "numbers=$(size 250000000 1000000)"
 }
 
+# Sign in, upload a file, survive a crash and reload a Shiny app, in Firefox and in Chromium.
+scenario_browsers() { need_packages firefox-esr && junit BrowsersTest; }
+
 # Start JupyterLab from conda-forge with a kernel.
 scenario_jupyterlab() { need_conda jupyterlab jupyterlab && junit RealWorkloadsTest "jupyter=$CACHE/jupyterlab/bin/jupyter-lab"; }
 
