@@ -19,6 +19,7 @@ public final class HostingReader {
     private static final List<String> SHINY_SOURCES = List.of("app.R", "global.R", "server.R", "ui.R");
     private static final Pattern SERVER_BOOKMARKS =
             Pattern.compile("enableBookmarking\\s*+[=(]\\s*+(store\\s*+=\\s*+)?[\"']server[\"']");
+    private static final Pattern WATCHES_FILES = Pattern.compile("reactiveFileReader|[.$]mtime\\b");
 
     private HostingReader() {}
 
@@ -30,10 +31,13 @@ public final class HostingReader {
         SettingsTree.Fields tree = SettingsTree.Fields.empty(SourcePosition.of(AppsDirectory.FRAGMENT));
         if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
             tree = YamlTree.file(file, AppsDirectory.FRAGMENT, findings).orElse(tree);
-        Hosting hosting = read(new SectionReader(tree, "", findings), Optional.of(directory), Optional.empty(), false);
+        SectionReader section = new SectionReader(tree, "", findings);
+        Hosting hosting = read(section, Optional.of(directory), Optional.empty(), false);
         if (findings.hasErrors())
             throw new IllegalArgumentException(findings.report().lines().getFirst());
-        return hosting;
+        // A published version never changes, so an app that watches its files misses nothing in a copy.
+        return new Hosting(
+                hosting.storage(), hosting.workingCopy() || !section.has("working-copy"), hosting.wholeQuery());
     }
 
     /// @param conflict another setting of the app that rules out storage
@@ -44,15 +48,18 @@ public final class HostingReader {
         if (isRequested) conflict.ifPresent(other -> section.error("storage", "cannot be used with " + other));
         boolean isImplied = !section.has("storage")
                 && conflict.isEmpty()
-                && directory.filter(HostingReader::hasServerBookmarks).isPresent();
+                && directory.filter(it -> codeContains(it, SERVER_BOOKMARKS)).isPresent();
         if (isImplied && hasSessionTokens)
             section.warning(
                     "storage",
                     "is needed for this app's server bookmarks, but turns off `session-tokens` for the app;"
                             + " set it to true or false");
+        // In a copy, an app that watches its data files would silently show old data.
+        boolean watchesFiles =
+                directory.filter(it -> codeContains(it, WATCHES_FILES)).isPresent();
         return new Hosting(
                 isRequested || (isImplied && !hasSessionTokens),
-                section.flag("working-copy") || !section.has("working-copy"),
+                section.flag("working-copy") || (!section.has("working-copy") && !watchesFiles),
                 section.flag("whole-query"));
     }
 
@@ -65,12 +72,11 @@ public final class HostingReader {
         return startsAhead ? Optional.of("warm, forked or shared sessions") : Optional.empty();
     }
 
-    private static boolean hasServerBookmarks(Path directory) {
+    private static boolean codeContains(Path directory, Pattern pattern) {
         return SHINY_SOURCES.stream()
                 .map(directory::resolve)
                 .filter(Files::isRegularFile)
-                .anyMatch(
-                        file -> SERVER_BOOKMARKS.matcher(withoutComments(file)).find());
+                .anyMatch(file -> pattern.matcher(withoutComments(file)).find());
     }
 
     private static String withoutComments(Path file) {

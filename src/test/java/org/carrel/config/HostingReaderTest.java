@@ -29,6 +29,17 @@ class HostingReaderTest {
     }
 
     @Test
+    void an_app_that_watches_its_files_runs_in_place_unless_it_is_published() {
+        Written written = new Written(app)
+                .file(app.resolve("live/app.R"), "data <- reactiveFileReader(1000, NULL, 'data.csv', read.csv)")
+                .file("apps: {a: {kind: shiny, path: live}, b: {kind: shiny, path: live, working-copy: true}}");
+        assertThat(written.settings().apps())
+                .map(it -> it.launching().hosting().workingCopy())
+                .containsExactly(false, true);
+        assertThat(HostingReader.ofBundle(app.resolve("live")).workingCopy()).isTrue();
+    }
+
+    @Test
     void an_invalid_value_in_a_bundle_is_reported_without_the_servers_path() throws IOException {
         Files.writeString(app.resolve("carrel.yaml"), "storage: 5G");
         assertThatThrownBy(() -> HostingReader.ofBundle(app))
