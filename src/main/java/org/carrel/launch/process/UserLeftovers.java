@@ -13,7 +13,10 @@ final class UserLeftovers {
     private static final String REMOVE = """
             kill -9 -1 2>/dev/null
             for d in /tmp /var/tmp /dev/shm; do
-              [ ! -d "$d" ] || find "$d" -xdev -mindepth 1 -maxdepth 1 -user "$1" -exec rm -rf {} + || exit 1
+              [ -d "$d" ] || continue
+              find "$d" -xdev -mindepth 1 -maxdepth 1 -user "$1" -exec rm -rf {} + && continue
+              # find also fails when another user's file vanishes, so check what is left.
+              [ $? -eq 1 ] && [ -r "$d" ] && [ -z "$(find "$d" -xdev -mindepth 1 -maxdepth 1 -user "$1")" ] || exit 1
             done
             """;
 
