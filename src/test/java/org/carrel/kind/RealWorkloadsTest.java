@@ -165,7 +165,10 @@ class RealWorkloadsTest {
     @Needs(Needs.Thing.R)
     void an_app_that_crashes_at_its_start_leaves_status_and_reason() throws Exception {
         App app = shiny("stop('the data are not there')");
-        Plan plan = new ShinyDriver(false).plan(app, new Site(id, "/x", endpoint(), "/s/" + id, KindContract.SECRET));
+        Plan plan = new ShinyDriver(false)
+                .plan(
+                        app,
+                        new Site(id, launcher.directory(id).toString(), endpoint(), "/s/" + id, KindContract.SECRET));
         Handle handle = launcher.launch(new LaunchSpec(
                 id,
                 new UserId("ada"),
