@@ -221,7 +221,7 @@
               <excludeArtifactIds>bcprov-jdk18on,bcpkix-jdk18on,bcutil-jdk18on,sqlite-jdbc</excludeArtifactIds>
             </configuration>
           </execution>
-          <!-- beside the class path: see org.carrel.file.OptionalLibrary -->
+          <!-- beside the class path: see org.carrel.base.file.OptionalLibrary -->
           <execution>
             <id>ec2</id><phase>process-classes</phase><goals><goal>copy-dependencies</goal></goals>
             <configuration>
@@ -266,7 +266,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId><version>3.2.0</version>
         <executions>
-          <!-- The version and commit, for org.carrel.api.ProgramVersion. Without Git or .git the commit is empty. Naming the
+          <!-- The version and commit, for org.carrel.base.ProgramVersion. Without Git or .git the commit is empty. Naming the
                Git directory keeps a source archive from getting the commit of a repository that it was unpacked in. -->
           <execution>
             <id>version</id><phase>generate-resources</phase><goals><goal>run</goal></goals>

@@ -12,12 +12,12 @@ import org.carrel.auth.SignedIdentities.Proven;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
-import org.carrel.http.Header;
-import org.carrel.http.RequestHead;
-import org.carrel.port.Accounts;
-import org.carrel.port.Audit;
-import org.carrel.port.HandOverCodes;
-import org.carrel.store.ReplicatedStore;
+import org.carrel.base.http.Header;
+import org.carrel.base.http.RequestHead;
+import org.carrel.auth.identity.Accounts;
+import org.carrel.base.audit.Audit;
+import org.carrel.session.access.HandOverCodes;
+import org.carrel.cluster.store.ReplicatedStore;
 
 /// Everything about who is asking, opened together. Its directory holds the signing `key`. Tokens and sign-outs
 /// are in the replicated store.

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.session.SessionId;
-import org.carrel.port.HandOverCodes;
+import org.carrel.session.access.HandOverCodes;
 
 /// Codes for sessions of this node, in memory: after a restart none of before holds. When there are too many, the
 /// oldest go.

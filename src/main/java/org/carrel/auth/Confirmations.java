@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
-import org.carrel.http.RequestHead;
+import org.carrel.base.http.RequestHead;
 
 /// Shows that a signed-in user has recently re-authenticated, with a password or at a provider. A confirmation is valid
 /// only with the cookie of the same sign-in. The server stores nothing, so every gateway accepts it.

@@ -3,10 +3,10 @@ package org.carrel.auth;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import org.carrel.api.ApiWords;
-import org.carrel.http.Request;
-import org.carrel.http.Request.Proof;
-import org.carrel.http.RequestHead;
+import org.carrel.web.api.ApiWords;
+import org.carrel.base.http.Request;
+import org.carrel.base.http.Request.Proof;
+import org.carrel.base.http.RequestHead;
 
 /// Whether the user meant it: what a browser does by itself, with the user's cookie, on behalf of somebody else's
 /// page must change nothing. Needed for proofs by cookie only.

@@ -5,8 +5,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import org.carrel.domain.app.AppId;
-import org.carrel.http.Header;
-import org.carrel.http.RequestHead;
+import org.carrel.base.http.Header;
+import org.carrel.base.http.RequestHead;
 
 /// A sign-in at the portal, as a frame in another site's page keeps it, and the grant by which it gets there. The
 /// cookie holds as long as the portal's would without being renewed, a grant for `GRANT_LIFE`.

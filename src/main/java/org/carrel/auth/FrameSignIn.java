@@ -6,9 +6,9 @@ import org.carrel.auth.FrameCookie.Framed;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Principal;
-import org.carrel.http.Header;
-import org.carrel.http.RequestHead;
-import org.carrel.port.HandOverCodes;
+import org.carrel.base.http.Header;
+import org.carrel.base.http.RequestHead;
+import org.carrel.session.access.HandOverCodes;
 
 /// How a sign-in at the portal comes to count in a frame of another site's page, to which browsers don't send the
 /// portal's cookie (docs/adr/0052). It stays one sign-in: whatever ends it at the portal ends it there.

@@ -2,9 +2,9 @@ package org.carrel.auth;
 
 import java.io.IOException;
 import java.time.InstantSource;
-import org.carrel.store.RecordType;
-import org.carrel.store.ReplicatedMap;
-import org.carrel.store.ReplicatedStore;
+import org.carrel.cluster.store.RecordType;
+import org.carrel.cluster.store.ReplicatedMap;
+import org.carrel.cluster.store.ReplicatedStore;
 
 /// Which invitation links for a group were revoked. The links themselves are signed and not stored.
 ///

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.carrel.config.OidcSettings;
 import org.carrel.config.ProviderSettings;
 import org.carrel.domain.user.ProviderId;
-import org.carrel.file.OptionalLibrary;
+import org.carrel.base.file.OptionalLibrary;
 
 /// Providers of OpenID Connect, as the settings name them. Without one its library stays closed.
 public final class OidcProviders {

@@ -6,8 +6,8 @@ import java.time.InstantSource;
 import java.util.Optional;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.user.Visitor;
-import org.carrel.http.Header;
-import org.carrel.http.RequestHead;
+import org.carrel.base.http.Header;
+import org.carrel.base.http.RequestHead;
 
 /// The proof on an origin of a session's or service's own: for this user, this session or service, this origin, and as
 /// long as the sign-in it came from isn't ended; 12 h at most. A session id is never used twice, so the session's end

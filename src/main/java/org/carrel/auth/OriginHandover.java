@@ -6,9 +6,9 @@ import java.util.Optional;
 import org.carrel.auth.AuthCookies.Found;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.session.SessionId;
-import org.carrel.http.Header;
-import org.carrel.http.RequestHead;
-import org.carrel.port.HandOverCodes;
+import org.carrel.base.http.Header;
+import org.carrel.base.http.RequestHead;
+import org.carrel.session.access.HandOverCodes;
 
 /// How a browser that is signed in on the portal comes to a cookie of a session's or a service's own origin:
 ///

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.InstantSource;
 import org.carrel.config.LdapSettings;
 import org.carrel.domain.user.ProviderId;
-import org.carrel.file.OptionalLibrary;
+import org.carrel.base.file.OptionalLibrary;
 
 /// A provider whose people type their passwords here.
 public interface PasswordProvider extends Authenticator, SubjectLookup, ProviderCheck {

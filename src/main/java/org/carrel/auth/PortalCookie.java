@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import org.carrel.domain.route.Origin;
-import org.carrel.http.Header;
+import org.carrel.base.http.Header;
 
 /// The proof of a signed-in browser, for the portal alone. Signed; holds for 12 h, renewed in use after half of
 /// that, and for 7 days from the password at most.

@@ -18,8 +18,8 @@ import org.carrel.auth.RedirectProvider.Verdict;
 import org.carrel.auth.SignedIdentities.Proven;
 import org.carrel.config.ProviderAddresses;
 import org.carrel.domain.user.ProviderId;
-import org.carrel.http.Header;
-import org.carrel.http.RequestHead;
+import org.carrel.base.http.Header;
+import org.carrel.base.http.RequestHead;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

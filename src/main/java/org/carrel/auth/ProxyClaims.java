@@ -4,7 +4,7 @@ import java.net.URI;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.user.Claims;
-import org.carrel.http.RequestHead;
+import org.carrel.base.http.RequestHead;
 
 /// What proxies in front of Carrel say of people whom they have signed in: in headers, with each request.
 /// Never blocks.

@@ -6,8 +6,8 @@ import java.util.Optional;
 import org.carrel.auth.Enrolments.Enrolled;
 import org.carrel.auth.ProxyClaims.Named;
 import org.carrel.domain.user.Claims;
-import org.carrel.http.Header;
-import org.carrel.http.RequestHead;
+import org.carrel.base.http.Header;
+import org.carrel.base.http.RequestHead;
 
 /// Signs people in whom a proxy in front of Carrel has signed in. Their cookie holds only while the proxy says
 /// the same of them: `SignedIdentities`.

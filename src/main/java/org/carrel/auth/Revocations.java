@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.carrel.domain.user.Owner;
-import org.carrel.store.RecordType;
-import org.carrel.store.ReplicatedMap;
-import org.carrel.store.ReplicatedStore;
+import org.carrel.cluster.store.RecordType;
+import org.carrel.cluster.store.ReplicatedMap;
+import org.carrel.cluster.store.ReplicatedStore;
 
 /// Sign-outs. A cookie is valid by its signature alone, so every gateway must know which sign-ins have ended. A
 /// sign-out takes effect even if the disk is full.

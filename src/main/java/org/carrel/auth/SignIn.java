@@ -12,10 +12,10 @@ import org.carrel.auth.Authenticator.Verdict;
 import org.carrel.auth.Enrolments.Enrolled;
 import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.UserId;
-import org.carrel.http.RequestHead;
-import org.carrel.port.Audit;
-import org.carrel.port.Audit.Entry;
-import org.carrel.port.Audit.What;
+import org.carrel.base.http.RequestHead;
+import org.carrel.base.audit.Audit;
+import org.carrel.base.audit.Audit.Entry;
+import org.carrel.base.audit.Audit.What;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -14,13 +14,13 @@ import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.Visitor;
-import org.carrel.http.Request.Proof;
-import org.carrel.http.RequestHead;
-import org.carrel.port.Accounts;
-import org.carrel.port.ClientLogins;
-import org.carrel.port.Identities;
-import org.carrel.port.SignedTokens;
-import org.carrel.port.Standing;
+import org.carrel.base.http.Request.Proof;
+import org.carrel.base.http.RequestHead;
+import org.carrel.auth.identity.Accounts;
+import org.carrel.auth.identity.ClientLogins;
+import org.carrel.auth.identity.Identities;
+import org.carrel.auth.identity.SignedTokens;
+import org.carrel.auth.identity.Standing;
 
 /// Proves who sent a request: a bearer token of ours, else the cookie of the place that was addressed. A MAC and a
 /// few map look-ups in memory; users are looked up each time, so that a removed one is out at once.

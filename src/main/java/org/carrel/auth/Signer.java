@@ -15,8 +15,8 @@ import java.util.Objects;
 import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
-import org.carrel.file.AtomicFile;
-import org.carrel.file.StateFile;
+import org.carrel.base.file.AtomicFile;
+import org.carrel.base.file.StateFile;
 
 /// Signs short texts with the node's key, so that they may travel through a browser.
 ///

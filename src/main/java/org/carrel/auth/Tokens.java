@@ -14,17 +14,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.carrel.api.TokenAnswer;
-import org.carrel.api.TokenInfo;
+import org.carrel.web.api.TokenAnswer;
+import org.carrel.web.api.TokenInfo;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.ClientKey;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
-import org.carrel.port.Accounts;
-import org.carrel.store.NodeGroup;
-import org.carrel.store.RecordType;
-import org.carrel.store.ReplicatedMap;
-import org.carrel.store.ReplicatedStore;
+import org.carrel.auth.identity.Accounts;
+import org.carrel.cluster.store.NodeGroup;
+import org.carrel.cluster.store.RecordType;
+import org.carrel.cluster.store.ReplicatedMap;
+import org.carrel.cluster.store.ReplicatedStore;
 
 /// Bearer tokens: `carrel_` and 256 random bits. Only their SHA-256 digests are stored, so the store is useless to
 /// somebody who reads it. A token belongs to one account, and is never inherited or handed over.

@@ -9,8 +9,8 @@ import java.util.Optional;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Visitor;
-import org.carrel.http.Header;
-import org.carrel.http.RequestHead;
+import org.carrel.base.http.Header;
+import org.carrel.base.http.RequestHead;
 
 /// By which the portal knows a browser again that has no account. It proves nothing there but which sessions of
 /// apps for visitors are this browser's; it holds for 12 h, and is never renewed.

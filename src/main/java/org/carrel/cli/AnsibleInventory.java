@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import org.carrel.api.Json;
-import org.carrel.api.NodeInfo;
+import org.carrel.base.json.Json;
+import org.carrel.web.api.NodeInfo;
 
 /// The nodes as hosts of Ansible: group `carrel` has all, `carrel_up` and so on those of one state.
 /// Sources: Ansible, "Developing dynamic inventory" and "Organizing host and group variables".

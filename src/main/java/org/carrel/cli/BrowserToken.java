@@ -7,13 +7,13 @@ import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
-import org.carrel.api.ApiClient;
-import org.carrel.api.ApiException;
-import org.carrel.api.ApiWords;
-import org.carrel.api.Me;
-import org.carrel.api.ServerAddress;
-import org.carrel.api.TokenAnswer;
-import org.carrel.api.TokenRequest;
+import org.carrel.web.api.ApiClient;
+import org.carrel.web.api.ApiException;
+import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.Me;
+import org.carrel.base.http.client.ServerAddress;
+import org.carrel.web.api.TokenAnswer;
+import org.carrel.web.api.TokenRequest;
 
 /// A token to which its user says yes on a page, signed in there as always: for people without a password here. As the
 /// device grant has it (RFC 8628), but the token is made here and the page gets its digest alone: so no gateway has to

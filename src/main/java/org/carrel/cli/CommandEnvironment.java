@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.carrel.api.TextFile;
+import org.carrel.base.file.TextFile;
 
 /// What a command sees of the world, so that tests can give it another.
 /// @param terminal   a person reads the output
@@ -51,17 +51,17 @@ public record CommandEnvironment(
                         .orElse(question -> lineOfInput()));
     }
 
-    Optional<String> variable(String name) {
+    public Optional<String> variable(String name) {
         return Optional.ofNullable(environment.get(name)).filter(value -> !value.isEmpty());
     }
 
     /// colours: for people only, and not for those who asked for none (no-color.org)
-    boolean colours() {
+    public boolean colours() {
         return terminal && variable("NO_COLOR").isEmpty() && !variable("TERM").equals(Optional.of("dumb"));
     }
 
     /// Nobody reads a question in a script: there it is no.
-    boolean isAgreed(String question) {
+    public boolean isAgreed(String question) {
         return terminal
                 && ask.apply(question)
                         .map(String::strip)

@@ -17,11 +17,11 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
-import org.carrel.api.ApiException;
-import org.carrel.api.ApiWords;
+import org.carrel.web.api.ApiException;
+import org.carrel.web.api.ApiWords;
 
 /// What a person is told when a command ends by an exception: what is wrong, and the next step.
-final class ErrorSentences {
+public final class ErrorSentences {
     private static final Pattern SCOPE = Pattern.compile("this needs the scope \"([a-z]+)\"");
     private static final Pattern RESOURCE = Pattern.compile(ApiWords.ROOT + "/([a-z-]+)(/[a-z0-9_.@-]+)?");
     private static final Map<String, String> COMMANDS = commands();
@@ -31,7 +31,7 @@ final class ErrorSentences {
     /// @param server how it was addressed
     /// @param token  where the token stands that was sent; empty when there was none
     /// @param get    the command that gets a token of this server
-    record Asked(String server, Optional<String> token, String get) {}
+    public record Asked(String server, Optional<String> token, String get) {}
 
     static String of(Exception thrown, Asked asked) {
         return switch (thrown) {
@@ -58,7 +58,7 @@ final class ErrorSentences {
     }
 
     /// The server's own sentence, which names resources where people know commands.
-    static String said(ApiException answer) {
+    public static String said(ApiException answer) {
         Matcher named = RESOURCE.matcher(Formatting.clean(String.valueOf(answer.getMessage())));
         return named.replaceAll(resource -> {
             String command = COMMANDS.get(resource.group(1));

@@ -5,10 +5,10 @@ import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.carrel.api.ApiException;
+import org.carrel.web.api.ApiException;
 
 /// Exit codes that scripts can trust.
-enum Exit {
+public enum Exit {
     OK(0, "success"),
     FAILED(1, "the command failed; see standard error for the reason"),
     USAGE(2, "invalid arguments or invalid request"),
@@ -24,7 +24,7 @@ enum Exit {
         this.meaning = meaning;
     }
 
-    int code() {
+    public int code() {
         return code;
     }
 
@@ -35,7 +35,7 @@ enum Exit {
         return list;
     }
 
-    static Exit of(Exception thrown) {
+    public static Exit of(Exception thrown) {
         return switch (thrown) {
             case Failure failure -> failure.exit();
             case ApiException answer -> of(answer.status());
@@ -47,7 +47,7 @@ enum Exit {
         };
     }
 
-    static Exit of(int status) {
+    public static Exit of(int status) {
         return switch (status) {
             case 301, 302, 303, 307, 308, 400 -> USAGE; // the address is what is wrong
             case 401, 403 -> NOT_SIGNED_IN;

@@ -6,11 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import org.carrel.api.ApiWords;
+import org.carrel.web.api.ApiWords;
 
 /// How things are shown to people: tables, times, sizes, colours. Whatever came from a server is stripped of control
 /// characters first, so that it can't play tricks with the terminal.
-final class Formatting {
+public final class Formatting {
     private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB");
     /// A spreadsheet that expects another separator ignores the quotes, so a cell can start after any separator.
     private static final Pattern FORMULA_START = Pattern.compile("(?:^|[,;|])[ \"]*+(?=[=+@-])");
@@ -18,7 +18,7 @@ final class Formatting {
     private Formatting() {}
 
     /// Columns as wide as their widest cell, two spaces between, nothing behind the last. Colour marks states only.
-    static List<String> table(List<String> titles, List<List<String>> rows, boolean colours) {
+    public static List<String> table(List<String> titles, List<List<String>> rows, boolean colours) {
         int columns = titles.size();
         int[] width = new int[columns];
         for (int c = 0; c < columns; c++) {
@@ -34,14 +34,14 @@ final class Formatting {
         return lines;
     }
 
-    static String ago(Instant then, Instant now) {
+    public static String ago(Instant then, Instant now) {
         Duration since = Duration.between(then, now);
         if (since.isNegative()) return "in " + span(since.negated());
         return since.compareTo(Duration.ofSeconds(2)) < 0 ? "just now" : span(since) + " ago";
     }
 
     /// as the server says it
-    static String span(Duration length) {
+    public static String span(Duration length) {
         return ApiWords.duration(length);
     }
 
@@ -49,7 +49,7 @@ final class Formatting {
         return String.format(Locale.ROOT, "%.1f s", millis / 1000.0);
     }
 
-    static String bytes(long count) {
+    public static String bytes(long count) {
         double value = count;
         int unit = 0;
         while (value >= 1024 && unit < UNITS.size() - 1) {
@@ -61,7 +61,7 @@ final class Formatting {
     }
 
     /// without control characters; a tab becomes a space
-    static String clean(String text) {
+    public static String clean(String text) {
         StringBuilder clean = new StringBuilder(text.length());
         text.codePoints().forEach(c -> {
             if (c == '\t') clean.append(' ');
@@ -72,7 +72,7 @@ final class Formatting {
     }
 
     /// Quotes as in RFC 4180, and keeps a spreadsheet from reading any part of the text as a formula.
-    static String csv(String text) {
+    public static String csv(String text) {
         String clean = FORMULA_START.matcher(clean(text)).replaceAll("$0'");
         return clean.matches("[^,;\"]*") ? clean : "\"" + clean.replace("\"", "\"\"") + "\"";
     }

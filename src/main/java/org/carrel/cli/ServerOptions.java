@@ -9,13 +9,13 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
-import org.carrel.api.ApiClient;
-import org.carrel.api.ApiException;
-import org.carrel.api.ApiWords;
-import org.carrel.api.Me;
-import org.carrel.api.ServerAddress;
-import org.carrel.api.TextFile;
-import org.carrel.file.CaFile;
+import org.carrel.web.api.ApiClient;
+import org.carrel.web.api.ApiException;
+import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.Me;
+import org.carrel.base.http.client.ServerAddress;
+import org.carrel.base.file.TextFile;
+import org.carrel.base.file.CaFile;
 import picocli.CommandLine.Option;
 
 /// Options of every command that speaks to a server, and how it is found:
@@ -23,8 +23,8 @@ import picocli.CommandLine.Option;
 /// - token: `CARREL_TOKEN_FILE`, else `CARREL_TOKEN`, else ~/.config/carrel/token
 /// - address: `--url`, else `CARREL_URL`, else, without a token, the socket of a Carrel on this machine that this user
 ///   may use, else http://localhost:8080
-final class ServerOptions {
-    static final String USUAL = "http://localhost:8080";
+public final class ServerOptions {
+    public static final String USUAL = "http://localhost:8080";
     private static final int MAX_TOKEN_FILE = 4096;
 
     @Option(
@@ -35,7 +35,7 @@ final class ServerOptions {
     Optional<String> url = Optional.empty();
 
     @Option(names = "--json", description = "Print the output as JSON.")
-    boolean json;
+    public boolean json;
 
     @Option(
             names = "--ca",
@@ -55,13 +55,13 @@ final class ServerOptions {
     private record Token(String text, String from) {}
 
     /// Takes what was given before the name of a subcommand.
-    void inherit(ServerOptions outer) {
+    public void inherit(ServerOptions outer) {
         url = url.or(() -> outer.url);
         authorities = authorities.or(() -> outer.authorities);
         json |= outer.json;
     }
 
-    ApiClient client(CommandEnvironment environment) throws IOException {
+    public ApiClient client(CommandEnvironment environment) throws IOException {
         Optional<Token> token = token(environment);
         ServerAddress address = address(environment, token.isEmpty());
         if (token.isEmpty()) return trusting(ApiClient.anonymous(address), environment);
@@ -74,7 +74,7 @@ final class ServerOptions {
     /// @param command for the error message
     /// @throws Failure if only a web address responds. If the user named that address, the local socket is not used
     ///     in its place, because the address may belong to another cluster
-    ApiClient localClient(CommandEnvironment environment, String command) throws IOException, Failure {
+    public ApiClient localClient(CommandEnvironment environment, String command) throws IOException, Failure {
         ApiClient client = trusting(ApiClient.anonymous(address(environment, true)), environment);
         if (client.isLocal()) return client;
         try {
@@ -93,7 +93,7 @@ final class ServerOptions {
 
     /// Pipelines name server and key by `CONNECT_SERVER` and `CONNECT_API_KEY`. These count only as a pair, and where
     /// no other server is named: they may be a real Posit Connect's, and a key goes to its own server alone.
-    ApiClient publishingClient(CommandEnvironment environment) throws IOException {
+    public ApiClient publishingClient(CommandEnvironment environment) throws IOException {
         scopes = " --scope use,publish";
         Optional<String> server = environment.variable("CONNECT_SERVER").map(it -> it.replaceAll("/__api__/?$", ""));
         Optional<String> key = environment.variable("CONNECT_API_KEY");
@@ -105,14 +105,14 @@ final class ServerOptions {
         return trusting(ApiClient.withToken(address, key.get().strip()), environment);
     }
 
-    ApiClient trusting(ApiClient client, CommandEnvironment environment) throws IOException {
+    public ApiClient trusting(ApiClient client, CommandEnvironment environment) throws IOException {
         Optional<Path> file = authorities(authorities, environment);
         boolean encrypted = client.address() instanceof ServerAddress.Web web && web.tls();
         return encrypted ? client.trusting(CaFile.trusting(file)) : client;
     }
 
     /// @param given on the command line
-    static Optional<Path> authorities(Optional<Path> given, CommandEnvironment environment) {
+    public static Optional<Path> authorities(Optional<Path> given, CommandEnvironment environment) {
         return given.or(() -> environment.variable("CARREL_CA").map(Path::of))
                 .or(() -> Optional.of(tokenFile(environment).resolveSibling("ca.pem"))
                         .filter(Files::exists));
@@ -120,7 +120,7 @@ final class ServerOptions {
 
     /// Whether this token is shown everybody's. To one that isn't the server answers with the asker's own.
     /// @throws Failure when an administrator asks with a lesser token: they would take their own for all there is
-    boolean seesAll(ApiClient client, CommandEnvironment environment) throws IOException, Failure {
+    public boolean seesAll(ApiClient client, CommandEnvironment environment) throws IOException, Failure {
         if (client.isLocal()) return true;
         Me me = client.get(ApiWords.ME, Me.class);
         if (!me.admin() && me.groups().contains("admin"))
@@ -134,7 +134,7 @@ final class ServerOptions {
     }
 
     /// For messages, so it doesn't fail where the address itself is what is wrong.
-    ErrorSentences.Asked asked(CommandEnvironment environment) {
+    public ErrorSentences.Asked asked(CommandEnvironment environment) {
         String get = "carrel token --save"
                 + url.map(it -> " --url " + Formatting.clean(it)).orElse("") + scopes;
         try {
@@ -178,7 +178,7 @@ final class ServerOptions {
                 .resolve("carrel/token");
     }
 
-    static void warnIfReadable(ServerAddress address, CommandEnvironment environment) {
+    public static void warnIfReadable(ServerAddress address, CommandEnvironment environment) {
         if (address instanceof ServerAddress.Web web && !web.tls() && !web.isLoopback())
             environment
                     .err()
@@ -197,14 +197,14 @@ final class ServerOptions {
 
     /// @param given on the command line
     /// @return where the token stands; empty when there is none, or in a variable
-    static Optional<Path> tokenFile(CommandEnvironment environment, Optional<Path> given) {
+    public static Optional<Path> tokenFile(CommandEnvironment environment, Optional<Path> given) {
         Optional<Path> named =
                 given.or(() -> environment.variable("CARREL_TOKEN_FILE").map(Path::of));
         if (named.isPresent() || environment.variable("CARREL_TOKEN").isPresent()) return named;
         return Optional.of(tokenFile(environment)).filter(Files::exists);
     }
 
-    static String read(Path file, CommandEnvironment environment) throws IOException {
+    public static String read(Path file, CommandEnvironment environment) throws IOException {
         String token = read(file);
         Set<PosixFilePermission> others = EnumSet.of(PosixFilePermission.GROUP_READ, PosixFilePermission.OTHERS_READ);
         others.retainAll(Files.getPosixFilePermissions(file));
@@ -215,7 +215,7 @@ final class ServerOptions {
         return token;
     }
 
-    static String read(Path file) throws IOException {
+    public static String read(Path file) throws IOException {
         return TextFile.read(file, MAX_TOKEN_FILE).strip();
     }
 }

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.carrel.api.ApiClient;
-import org.carrel.api.ApiException;
-import org.carrel.api.ApiWords;
-import org.carrel.api.SessionInfo;
+import org.carrel.web.api.ApiClient;
+import org.carrel.web.api.ApiException;
+import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.SessionInfo;
 
 /// Finds the session that a user means by an id or by the name of an app.
 final class SessionChoice {

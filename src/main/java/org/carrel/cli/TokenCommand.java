@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.carrel.api.ApiClient;
-import org.carrel.api.ApiException;
-import org.carrel.api.ApiWords;
-import org.carrel.api.Json;
-import org.carrel.api.ServerAddress;
-import org.carrel.api.TokenAnswer;
-import org.carrel.api.TokenInfo;
-import org.carrel.api.TokenRequest;
-import org.carrel.file.AtomicFile;
+import org.carrel.web.api.ApiClient;
+import org.carrel.web.api.ApiException;
+import org.carrel.web.api.ApiWords;
+import org.carrel.base.json.Json;
+import org.carrel.base.http.client.ServerAddress;
+import org.carrel.web.api.TokenAnswer;
+import org.carrel.web.api.TokenInfo;
+import org.carrel.web.api.TokenRequest;
+import org.carrel.base.file.AtomicFile;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
                     + " Alternatively, use --browser to approve the request in your browser."
         },
         footer = {"", "Example:", "  carrel token --user ada --expires 30d --save"})
-final class TokenCommand implements Callable<Integer> {
+public final class TokenCommand implements Callable<Integer> {
     private final CommandEnvironment environment;
 
     @Mixin
@@ -75,7 +75,7 @@ final class TokenCommand implements Callable<Integer> {
     @Option(names = "--revoke", paramLabel = "ID", description = "Revoke the token with this ID.")
     Optional<String> revoke = Optional.empty();
 
-    TokenCommand(CommandEnvironment environment) {
+    public TokenCommand(CommandEnvironment environment) {
         this.environment = environment;
     }
 
@@ -159,7 +159,7 @@ final class TokenCommand implements Callable<Integer> {
     }
 
     /// @param text a whole number and one of `s m h d`
-    static Long seconds(String text) {
+    public static Long seconds(String text) {
         if (!text.matches("[0-9]{1,9}[smhd]"))
             throw new IllegalArgumentException("\"" + Formatting.clean(text)
                     + "\" is not a valid duration. Use a value such as 90s, 15m, 12h or 30d.");

@@ -2,6 +2,8 @@ package org.carrel.config;
 
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.SettingsTree;
 import org.carrel.domain.user.AccountRule;
 import org.carrel.domain.user.UserId;
 

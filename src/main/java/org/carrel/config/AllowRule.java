@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.carrel.base.yaml.InvalidValueException;
+import org.carrel.base.yaml.SectionReader;
 
 /// Which users of an OpenID Connect provider may sign in. A user must meet every condition.
 /// @param domains the email address must be in one of these, in lower case; empty: no condition

@@ -10,6 +10,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.carrel.base.yaml.InvalidValueException;
+import org.carrel.base.yaml.Quantities;
+import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.SettingsTree;
+import org.carrel.base.yaml.Suggestion;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Attachment;
@@ -34,10 +39,11 @@ import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.KindTrait;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.pools.service.PoolSettings;
 
 /// Reads one app, from `apps:` or from the `carrel.yaml` in a dropped directory.
-final class AppReader {
-    static final Resources DEFAULT_DEMAND = new Resources(50, 1L << 30);
+public final class AppReader {
+    public static final Resources DEFAULT_DEMAND = new Resources(50, 1L << 30);
     /// all keys of an app, for names of variables
     static final List<String> KEYS = List.of(
             "kind",
@@ -133,7 +139,7 @@ final class AppReader {
     private final boolean hasSessionTokens;
 
     /// @param hosts shared by all readers of one configuration
-    AppReader(AppKinds kinds, HostClaims hosts, ContainerReader containers, List<ProviderSettings> providers) {
+    public AppReader(AppKinds kinds, HostClaims hosts, ContainerReader containers, List<ProviderSettings> providers) {
         this.kinds = kinds;
         this.hosts = hosts;
         this.containers = containers;
@@ -525,7 +531,7 @@ final class AppReader {
         return Optional.of(grace);
     }
 
-    static boolean isVariable(String name) {
+    public static boolean isVariable(String name) {
         return VARIABLE.matcher(name).matches();
     }
 
@@ -558,7 +564,7 @@ final class AppReader {
         return text.strip();
     }
 
-    static UserId user(String text) {
+    public static UserId user(String text) {
         Optional<UserId> user = UserId.ofTyped(text);
         if (user.isEmpty())
             throw new InvalidValueException(
@@ -568,7 +574,7 @@ final class AppReader {
         return user.get();
     }
 
-    static String group(String text) {
+    public static String group(String text) {
         if (!GROUP.matcher(text).matches())
             throw new InvalidValueException("must be a valid group name (" + GROUP + ")", text);
         return text;

@@ -15,14 +15,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.carrel.bundle.DirectoryManifest;
+import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.SettingsReport;
+import org.carrel.base.yaml.SettingsTree;
+import org.carrel.base.yaml.SourcePosition;
+import org.carrel.base.yaml.YamlTree;
 import org.carrel.config.AppReader.Given;
+import org.carrel.config.catalog.ShinyFiles;
+import org.carrel.config.detection.DirectoryManifest;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.kind.AppKinds;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.KindTrait;
-import org.carrel.port.ShinyFiles;
 
 /// The directories in the apps directory. The files of each decide which kind of app it is, and an optional
 /// `carrel.yaml` holds its settings. An error in one directory does not affect the others.

@@ -7,18 +7,20 @@ import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.domain.pool.ExpectedUsers;
-import org.carrel.domain.pool.SlotToken;
+import org.carrel.base.yaml.InvalidValueException;
+import org.carrel.base.yaml.SectionReader;
+import org.carrel.domain.app.ExpectedUsers;
+import org.carrel.feature.pools.model.SlotToken;
 
 /// When users will come: `calendar` of a pool, and of an app's warm sessions.
-final class CalendarReader {
+public final class CalendarReader {
     private static final int ENTRIES_MOST = 1000;
     private static final int WEEKS_MOST = 53;
 
     private CalendarReader() {}
 
     /// `Statistics 1: {from: 2026-10-05T09:00, until: 2026-10-05T12:00, users: 40, weeks: 14}`
-    static List<ExpectedUsers> read(SectionReader holder) {
+    public static List<ExpectedUsers> read(SectionReader holder) {
         SectionReader calendar = holder.sectionOrEmpty("calendar");
         List<ExpectedUsers> all = new ArrayList<>();
         for (String title : List.copyOf(calendar.keys())) {
@@ -61,7 +63,7 @@ final class CalendarReader {
         }
     }
 
-    static Instant instant(String text) {
+    public static Instant instant(String text) {
         return local(time(text));
     }
 

@@ -14,8 +14,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.carrel.base.file.Reader;
+import org.carrel.base.yaml.Quantities;
+import org.carrel.base.yaml.SettingsReport;
+import org.carrel.base.yaml.SettingsReport.Severity;
+import org.carrel.base.yaml.SourcePosition;
+import org.carrel.cluster.trust.ServerKey;
 import org.carrel.config.Configuration.Loaded;
-import org.carrel.config.SettingsReport.Severity;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
@@ -26,8 +31,7 @@ import org.carrel.domain.quota.GroupRule;
 import org.carrel.domain.user.AccountRule;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
-import org.carrel.trust.Reader;
-import org.carrel.trust.ServerKey;
+import org.carrel.feature.pools.service.PoolSettings;
 
 /// `carrel check [FILE]`: says everything about the settings without starting anything.
 public final class Check {

@@ -3,6 +3,8 @@ package org.carrel.config;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.base.yaml.InvalidValueException;
+import org.carrel.base.yaml.SectionReader;
 import org.carrel.domain.app.AppChanges;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.Choice;

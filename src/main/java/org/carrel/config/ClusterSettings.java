@@ -9,9 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.carrel.base.yaml.SettingsTree;
+import org.carrel.cluster.DoorUrl;
 import org.carrel.domain.membership.Candidate;
 import org.carrel.domain.placement.Strategy;
-import org.carrel.port.DoorUrl;
 
 /// How this node finds others. Nothing of it counts until there is a cluster key.
 /// @param name      so that two clusters on one network keep apart; 1 to 40 of `a-z 0-9 -`

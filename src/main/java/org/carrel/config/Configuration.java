@@ -4,6 +4,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.base.yaml.SettingsReport;
+import org.carrel.base.yaml.SettingsTree;
+import org.carrel.base.yaml.SourcePosition;
+import org.carrel.base.yaml.YamlTree;
 import org.carrel.domain.kind.AppKinds;
 
 /// Where the settings come from. Reading it any number of times is harmless.
@@ -36,7 +40,7 @@ public record Configuration(
     }
 
     /// Settings that no file holds; apps still come and go in their apps directory.
-    static Configuration fixed(Settings settings, Path nominal, AppKinds kinds, MachineSize machine) {
+    public static Configuration fixed(Settings settings, Path nominal, AppKinds kinds, MachineSize machine) {
         DefaultPaths places = new DefaultPaths(nominal, settings.stateDirectory(), settings.runDirectory());
         return new Configuration(
                 Optional.of(nominal), Map.of(), Map.of(), kinds, places, machine, Optional.of(settings));

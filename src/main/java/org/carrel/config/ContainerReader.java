@@ -4,15 +4,18 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.base.yaml.InvalidValueException;
+import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.SettingsTree;
 import org.carrel.domain.app.Container;
 import org.carrel.domain.app.Container.Pull;
 import org.carrel.domain.app.Container.Volume;
 
 /// Reads what an app runs in: `image`, or `container` where there is more to say.
-final class ContainerReader {
+public final class ContainerReader {
     /// Begins the name of an image that an import couldn't know. No registry has it (RFC 2606), so nothing of a
     /// stranger's is ever fetched by it.
-    static final String TO_BE_COMPLETED = "to-be-completed.invalid/";
+    public static final String TO_BE_COMPLETED = "to-be-completed.invalid/";
 
     private final Optional<List<String>> allowed;
 

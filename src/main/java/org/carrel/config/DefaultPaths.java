@@ -16,7 +16,7 @@ public record DefaultPaths(Path settings, Path state, Path run) {
         return of(System.getenv(), System.getProperty("user.home", "/"), isRoot());
     }
 
-    static DefaultPaths of(Map<String, String> environment, String home, boolean root) {
+    public static DefaultPaths of(Map<String, String> environment, String home, boolean root) {
         if (root) return new DefaultPaths(Path.of("/etc/carrel"), Path.of("/var/lib/carrel"), Path.of("/run/carrel"));
         Path state = xdg(environment, "XDG_STATE_HOME", home, ".local/state");
         // without a directory of the login session sockets lie with the state

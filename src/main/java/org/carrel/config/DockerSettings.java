@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.carrel.base.yaml.InvalidValueException;
+import org.carrel.base.yaml.SectionReader;
 import org.carrel.domain.app.Container;
 
 /// This node's container engine, and what it may run.

@@ -1,7 +1,9 @@
 package org.carrel.config;
 
 import java.util.List;
-import org.carrel.bundle.BundleKind;
+import org.carrel.base.yaml.InvalidValueException;
+import org.carrel.base.yaml.SectionReader;
+import org.carrel.config.detection.BundleKind;
 import org.carrel.domain.app.FrameworkHints;
 
 /// Reads an app's settings `framework` and `entrypoint`.

@@ -6,13 +6,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Service;
 import org.carrel.domain.route.Addresses;
 
 /// Host names, and whose they are: each belongs to one service, or to the portal, or to sessions.
-final class HostClaims {
+public final class HostClaims {
     /// of one service
     static final int MOST = 10;
 
@@ -25,7 +26,7 @@ final class HostClaims {
 
     /// @param portal        names of the portal, lower case
     /// @param contentDomain of sessions' own origins, without the star
-    HostClaims(List<String> portal, Optional<String> contentDomain) {
+    public HostClaims(List<String> portal, Optional<String> contentDomain) {
         this.portal = List.copyOf(portal);
         this.contentDomain = contentDomain.map(domain -> domain.toLowerCase(Locale.ROOT));
     }
@@ -48,7 +49,7 @@ final class HostClaims {
         return host;
     }
 
-    static boolean isHost(String lower) {
+    public static boolean isHost(String lower) {
         return HOST.matcher(lower).matches();
     }
 

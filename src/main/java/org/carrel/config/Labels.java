@@ -2,6 +2,8 @@ package org.carrel.config;
 
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.SettingsTree;
 
 /// Labels of a node, and those an app needs: a section of names, each with a value.
 final class Labels {

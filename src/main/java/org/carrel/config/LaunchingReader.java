@@ -4,12 +4,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.base.yaml.SectionReader;
+import org.carrel.domain.app.ExpectedUsers;
 import org.carrel.domain.app.Launching;
 import org.carrel.domain.app.Warm;
 import org.carrel.domain.kind.AppKinds;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.KindTrait;
-import org.carrel.domain.pool.ExpectedUsers;
 
 /// Reads how an app's sessions come to run before users ask for them, and for how many: `warm` and `seats`.
 final class LaunchingReader {

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.carrel.base.yaml.InvalidValueException;
+import org.carrel.base.yaml.SectionReader;
 
 /// A directory: OpenLDAP, Active Directory and others.
 /// @param servers      asked in this order: `ldaps://host`, or `ldap://host` with StartTLS

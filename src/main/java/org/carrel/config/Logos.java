@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.app.AppId;
-import org.carrel.port.AppCatalog.Logo;
+import org.carrel.config.catalog.AppCatalog.Logo;
 
 /// Pictures of apps: `logos/<app>.svg`, `.png`, `.jpg` or `.webp` beside the settings file, each at most 512 KiB. They
 /// are looked at as they are asked for, so nothing has to be read again when one comes or changes.

@@ -9,8 +9,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.carrel.config.SettingsTree.Fields;
-import org.carrel.config.SettingsTree.Text;
+import org.carrel.base.yaml.SettingsReport;
+import org.carrel.base.yaml.SettingsTree;
+import org.carrel.base.yaml.SettingsTree.Fields;
+import org.carrel.base.yaml.SettingsTree.Text;
+import org.carrel.base.yaml.SourcePosition;
+import org.carrel.base.yaml.Suggestion;
+import org.carrel.base.yaml.YamlTree;
 
 /// Lays variables and flags over the file's tree: default < file < environment < flag. A setting `node.capacity.memory`
 /// is `CARREL_NODE_CAPACITY_MEMORY` in the environment. A value that begins with `[` or `{` is read as YAML.

@@ -1,6 +1,8 @@
 package org.carrel.config;
 
 import java.util.regex.Pattern;
+import org.carrel.base.yaml.InvalidValueException;
+import org.carrel.base.yaml.SectionReader;
 
 /// The accounts of the machine, asked by PAM.
 /// @param service its file below `/etc/pam.d`

@@ -8,12 +8,14 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.api.Json;
+import org.carrel.base.json.Json;
+import org.carrel.base.yaml.InvalidValueException;
+import org.carrel.base.yaml.SectionReader;
 import org.carrel.domain.portal.AccentColor;
 import org.carrel.domain.portal.Branding;
 
 /// `portal`: the house whose portal it is.
-final class PortalReader {
+public final class PortalReader {
     /// those the pages have words in, by their codes
     private static final String LANGUAGES = "/web/messages/languages.json";
 
@@ -63,7 +65,7 @@ final class PortalReader {
         throw new InvalidValueException("must be one of " + String.join(", ", known), text, known);
     }
 
-    static List<String> languages() {
+    public static List<String> languages() {
         try (InputStream file = PortalReader.class.getResourceAsStream(LANGUAGES)) {
             if (file == null) return List.of("en"); // the program was built without its pages
             List<String> codes = new ArrayList<>();

@@ -1,6 +1,9 @@
 package org.carrel.config;
 
 import java.util.Optional;
+import org.carrel.base.yaml.InvalidValueException;
+import org.carrel.base.yaml.Quantities;
+import org.carrel.base.yaml.SectionReader;
 import org.carrel.domain.machine.Resources;
 
 /// What sessions are counted with and held to, as an app says it, or an option of one: `cpu`, `memory`, `gpus` and the

@@ -1,6 +1,7 @@
 package org.carrel.config;
 
 import java.time.Duration;
+import org.carrel.base.yaml.SectionReader;
 
 /// What becomes of a session's log when it has ended.
 /// @param keep   how long, 10 min to 3660 d

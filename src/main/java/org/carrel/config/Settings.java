@@ -10,19 +10,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.base.mail.MailSettings;
+import org.carrel.base.yaml.SettingsTree;
+import org.carrel.cluster.trust.Role;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.machine.AddressRange;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.domain.placement.ReplicaLimits;
 import org.carrel.domain.portal.Branding;
-import org.carrel.domain.portal.Notice;
-import org.carrel.domain.publish.PublishingRules;
 import org.carrel.domain.quota.GroupRules;
 import org.carrel.domain.user.AccountRule;
 import org.carrel.domain.visitor.VisitorLimits;
-import org.carrel.trust.Role;
+import org.carrel.feature.alerts.NotifySettings;
+import org.carrel.feature.backup.service.BackupSettings;
+import org.carrel.feature.compat.FaceSettings;
+import org.carrel.feature.homes.model.ReplicaLimits;
+import org.carrel.feature.notices.Notice;
+import org.carrel.feature.pools.service.PoolSettings;
+import org.carrel.feature.publishing.model.PublishingRules;
+import org.carrel.feature.usage.LedgerSettings;
 
 /// The whole of `carrel.yaml`, checked, with every default filled in. `docs/guide/config.md` leads to
 /// what each key means.
@@ -94,7 +101,7 @@ public record Settings(
         Branding branding,
         List<Notice> notices) {
     /// a long download, say
-    static final Duration UPGRADE_DRAIN = Duration.ofHours(1);
+    public static final Duration UPGRADE_DRAIN = Duration.ofHours(1);
 
     public Settings {
         require(!listen.isEmpty(), "at least one listen address is required");
@@ -214,7 +221,7 @@ public record Settings(
         }
 
         /// `127.0.0.1:8080`, `[::1]:8080`, `0.0.0.0:80`, or only a port, which means loopback
-        static Listen of(String text) {
+        public static Listen of(String text) {
             String wanted =
                     "must be an address and a port such as 127.0.0.1:8080, not \"" + SettingsTree.shown(text) + "\"";
             if (text.matches("\\d{1,5}") && Integer.parseInt(text) < 65536)
@@ -328,7 +335,7 @@ public record Settings(
     }
 
     /// A range of addresses, for example `10.0.0.0/8`, or one address; names are refused.
-    static AddressRange network(String text) {
+    public static AddressRange network(String text) {
         String wanted = "must be an address or a range such as 10.0.0.0/8, not \"" + SettingsTree.shown(text) + "\"";
         int slash = text.indexOf('/');
         Optional<byte[]> address =

@@ -14,6 +14,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.base.mail.MailSettings;
+import org.carrel.base.yaml.InvalidValueException;
+import org.carrel.base.yaml.Quantities;
+import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.SettingsReport;
+import org.carrel.base.yaml.SettingsTree;
+import org.carrel.cluster.DoorUrl;
+import org.carrel.cluster.trust.Role;
 import org.carrel.config.AppReader.Given;
 import org.carrel.config.Settings.Limits;
 import org.carrel.config.Settings.Listen;
@@ -28,16 +36,22 @@ import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.membership.Candidate;
-import org.carrel.domain.placement.ReplicaLimits;
 import org.carrel.domain.placement.Strategy;
 import org.carrel.domain.user.AccountRule;
 import org.carrel.domain.visitor.VisitorLimits;
-import org.carrel.port.DoorUrl;
-import org.carrel.trust.Role;
+import org.carrel.feature.alerts.NotifySettings;
+import org.carrel.feature.backup.service.BackupSettings;
+import org.carrel.feature.compat.FaceSettings;
+import org.carrel.feature.homes.model.ReplicaLimits;
+import org.carrel.feature.notices.NoticeReader;
+import org.carrel.feature.pools.service.PoolReader;
+import org.carrel.feature.pools.service.PoolSettings;
+import org.carrel.feature.publishing.service.PublishingReader;
+import org.carrel.feature.usage.LedgerSettings;
 
 /// Gives the tree its meaning. All defaults stand here and in `Limits.DEFAULT`, and nowhere else.
-final class SettingsReader {
-    static final int APPS_MOST = 500;
+public final class SettingsReader {
+    public static final int APPS_MOST = 500;
     /// 100 for the path of a socket, less `/`, a session's id and `/s`
     private static final int RUN_PATH_MOST = 81;
 
@@ -51,7 +65,7 @@ final class SettingsReader {
     private final SettingsReport.Collector findings;
 
     /// @param keyComes the cluster key need not be there yet
-    SettingsReader(
+    public SettingsReader(
             DefaultPaths defaultPaths,
             MachineSize machine,
             AppKinds kinds,

@@ -3,6 +3,8 @@ package org.carrel.config;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.base.yaml.InvalidValueException;
+import org.carrel.base.yaml.SectionReader;
 import org.carrel.domain.app.Source;
 
 /// Reads where an app's files come from: `source`, `revision`, `prepare`.

@@ -15,8 +15,8 @@ import java.util.Map;
 import org.carrel.gateway.GatewayMetrics.Refusal;
 import org.carrel.gateway.http1.Bytes;
 import org.carrel.gateway.http1.RawRequest;
-import org.carrel.http.Answer;
-import org.carrel.http.Header;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Header;
 
 /// Answers of our own as bytes.
 final class Answers {

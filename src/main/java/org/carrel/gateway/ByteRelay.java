@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import org.carrel.gateway.restart.Message.Relayed;
 import org.carrel.gateway.restart.Message.Talk;
-import org.carrel.port.Lease;
+import org.carrel.session.access.Lease;
 import org.jspecify.annotations.Nullable;
 
 /// What all relays do: whoever is slow to take bytes stops the reading at the other side, and the end of one connection

@@ -16,7 +16,7 @@ import org.carrel.gateway.http1.BadMessageException;
 import org.carrel.gateway.http1.RawRequest;
 import org.carrel.gateway.restart.Message.Kept;
 import org.carrel.gateway.tls.ListenerTls;
-import org.carrel.port.Identities.Identity.Known;
+import org.carrel.auth.identity.Identities.Identity.Known;
 import org.jspecify.annotations.Nullable;
 
 /// One client's connection: takes its requests, one after the other, and gives each to an exchange.

@@ -12,10 +12,10 @@ import org.carrel.gateway.http1.Forwarded;
 import org.carrel.gateway.http1.RawRequest;
 import org.carrel.gateway.http1.ReceivedHead;
 import org.carrel.gateway.tls.ListenerTls;
-import org.carrel.http.RequestId;
-import org.carrel.port.Identities;
-import org.carrel.port.Identities.Identity;
-import org.carrel.port.Identities.Identity.Known;
+import org.carrel.base.http.RequestId;
+import org.carrel.auth.identity.Identities;
+import org.carrel.auth.identity.Identities.Identity;
+import org.carrel.auth.identity.Identities.Identity.Known;
 import org.jspecify.annotations.Nullable;
 
 /// Who asks on one connection: the browser's address and scheme, also behind proxies whose word counts, and the user.

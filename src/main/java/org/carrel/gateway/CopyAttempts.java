@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.route.Destination;
 import org.carrel.domain.session.SessionId;
-import org.carrel.port.Admission.Hindrance;
-import org.carrel.port.Admission.Verdict;
-import org.carrel.port.Identities.Identity;
+import org.carrel.session.access.Admission.Hindrance;
+import org.carrel.session.access.Admission.Verdict;
+import org.carrel.auth.identity.Identities.Identity;
 
 /// The copies of a service that one request was sent to: the next in turn, and another one, twice at most, where a copy
 /// could not be reached and nothing was sent to it, or where it broke off a request that does no harm twice.

@@ -12,8 +12,8 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.Owner.Role;
-import org.carrel.port.OtherNode;
-import org.carrel.port.View;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.View;
 
 /// The ready copies of each service, as the newest view shows them, in turn. Those on nodes that are silent come last.
 /// Belongs to one event loop.

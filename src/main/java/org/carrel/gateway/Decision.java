@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.carrel.domain.route.Destination;
 import org.carrel.gateway.http1.ReceivedHead;
-import org.carrel.http.Answer;
-import org.carrel.http.Handler;
-import org.carrel.http.RequestId;
-import org.carrel.port.Identities.Identity;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Handler;
+import org.carrel.base.http.RequestId;
+import org.carrel.auth.identity.Identities.Identity;
 
 /// What is to be done with a request.
 sealed interface Decision {

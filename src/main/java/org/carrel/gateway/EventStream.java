@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.carrel.gateway.GatewayMetrics.Refusal;
-import org.carrel.http.Answer;
-import org.carrel.http.Answer.Event;
-import org.carrel.http.Feed;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Answer.Event;
+import org.carrel.base.http.Feed;
 
 /// Server-sent events from a feed to a browser, until one of them ends. One virtual thread reads the feed and waits
 /// while the browser is slow, so a feed that skips can skip.

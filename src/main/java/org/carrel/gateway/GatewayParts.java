@@ -10,15 +10,15 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.carrel.domain.machine.AddressRange;
 import org.carrel.domain.route.Addresses;
-import org.carrel.door.Tunnels;
-import org.carrel.door.WebDoor;
+import org.carrel.cluster.transport.Tunnels;
+import org.carrel.cluster.transport.WebDoor;
 import org.carrel.gateway.tls.ListenerTls;
-import org.carrel.port.Admission;
-import org.carrel.port.Identities;
-import org.carrel.port.Pages;
-import org.carrel.port.PathModeRule;
-import org.carrel.port.Views;
-import org.carrel.trust.Trust;
+import org.carrel.session.access.Admission;
+import org.carrel.auth.identity.Identities;
+import org.carrel.session.access.Pages;
+import org.carrel.session.access.PathModeRule;
+import org.carrel.cluster.view.Views;
+import org.carrel.cluster.trust.Trust;
 
 /// What all event loops of a gateway share: the other rooms behind their faces, and the counts that bound it.
 final class GatewayParts {

@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import org.carrel.api.Json;
+import org.carrel.base.json.Json;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 import org.carrel.gateway.http1.Way;
-import org.carrel.http.Header;
+import org.carrel.base.http.Header;
 
 /// What a workload is told of who asks, and of the way they came: always made here, never taken from the request.
 final class IdentityHeaders {

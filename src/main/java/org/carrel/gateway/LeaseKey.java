@@ -2,8 +2,8 @@ package org.carrel.gateway;
 
 import org.carrel.domain.session.SessionId;
 import org.carrel.gateway.restart.Message.Holder;
-import org.carrel.port.AccessRequest.Traffic;
-import org.carrel.port.Identities.Identity.Known;
+import org.carrel.session.access.AccessRequest.Traffic;
+import org.carrel.auth.identity.Identities.Identity.Known;
 
 /// What a lease is for: one user's traffic of one kind to one session.
 /// @param by all of it: the same user may hold proofs that allow less, or end sooner

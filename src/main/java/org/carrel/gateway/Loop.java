@@ -7,11 +7,11 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
-import org.carrel.door.RemoteConnections;
+import org.carrel.cluster.transport.RemoteConnections;
 import org.carrel.gateway.http1.Bytes;
 import org.carrel.gateway.http1.RawRequest;
 import org.carrel.gateway.http1.RawResponse;
-import org.carrel.http.RequestId;
+import org.carrel.base.http.RequestId;
 
 /// What one event loop lends to whoever handles a request on it: clock, buffers, names. So nothing on the way of a
 /// request needs a lock. Only ever touched by that loop.

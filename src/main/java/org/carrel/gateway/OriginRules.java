@@ -3,7 +3,7 @@ package org.carrel.gateway;
 import java.util.Optional;
 import org.carrel.gateway.http1.KnownField;
 import org.carrel.gateway.http1.RawRequest;
-import org.carrel.http.Request.Proof;
+import org.carrel.base.http.Request.Proof;
 
 /// Which page may cause which request to a session. Browsers send cookies along with whatever any page asks of them;
 /// workloads don't check, and some stop checking when we inject their token.

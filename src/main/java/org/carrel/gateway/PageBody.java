@@ -7,7 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import org.carrel.http.BodyTooLarge;
+import org.carrel.base.http.BodyTooLarge;
 
 /// The body of a request that a page reads: an event loop puts bytes in, a virtual thread takes them out. Holds about
 /// 64 KiB; beyond that the client isn't read.

@@ -3,10 +3,10 @@ package org.carrel.gateway;
 import java.io.InputStream;
 import java.util.Optional;
 import org.carrel.domain.user.Principal;
-import org.carrel.http.BodyTooLarge;
-import org.carrel.http.Request;
-import org.carrel.http.RequestHead;
-import org.carrel.port.Identities.Identity;
+import org.carrel.base.http.BodyTooLarge;
+import org.carrel.base.http.Request;
+import org.carrel.base.http.RequestHead;
+import org.carrel.auth.identity.Identities.Identity;
 
 /// What a page sees of a request.
 /// @param usualBytes of a body at most, unless the page says otherwise

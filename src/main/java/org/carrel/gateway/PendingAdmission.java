@@ -4,11 +4,11 @@ import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.Optional;
 import org.carrel.domain.machine.Endpoint;
-import org.carrel.port.AccessRequest;
-import org.carrel.port.Admission.Hindrance;
-import org.carrel.port.Admission.Verdict;
-import org.carrel.port.Carrier;
-import org.carrel.port.SocketOwner;
+import org.carrel.session.access.AccessRequest;
+import org.carrel.session.access.Admission.Hindrance;
+import org.carrel.session.access.Admission.Verdict;
+import org.carrel.session.access.Carrier;
+import org.carrel.session.access.SocketOwner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

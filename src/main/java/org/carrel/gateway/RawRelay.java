@@ -2,7 +2,7 @@ package org.carrel.gateway;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import org.carrel.door.StreamBytes;
+import org.carrel.cluster.transport.StreamBytes;
 import org.carrel.gateway.restart.Message.Talk;
 import org.carrel.gateway.tls.ListenerTls;
 import org.jspecify.annotations.Nullable;

@@ -13,11 +13,11 @@ import org.carrel.gateway.restart.Message.Holder;
 import org.carrel.gateway.restart.Message.Kept;
 import org.carrel.gateway.restart.Message.Relayed;
 import org.carrel.gateway.restart.Message.Talk;
-import org.carrel.port.AccessRequest;
-import org.carrel.port.Admission.Verdict;
-import org.carrel.port.Carrier;
-import org.carrel.port.Identities.Identity.Known;
-import org.carrel.port.SocketOwner;
+import org.carrel.session.access.AccessRequest;
+import org.carrel.session.access.Admission.Verdict;
+import org.carrel.session.access.Carrier;
+import org.carrel.auth.identity.Identities.Identity.Known;
+import org.carrel.session.access.SocketOwner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

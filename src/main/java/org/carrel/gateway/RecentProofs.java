@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.carrel.domain.route.Origin;
 import org.carrel.gateway.http1.RawRequest;
-import org.carrel.port.Identities.Identity;
+import org.carrel.auth.identity.Identities.Identity;
 
 /// What the bytes of `Cookie` and `Authorization` have lately proved on one connection, so that the same cookie isn't
 /// checked for every picture of a page. By origin: over HTTP/2 one connection serves all of a browser's sessions.

@@ -5,9 +5,9 @@ import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.route.Destination;
 import org.carrel.gateway.http1.RawRequest;
 import org.carrel.gateway.http1.ReceivedHead;
-import org.carrel.http.Answer;
-import org.carrel.port.Admission.Hindrance;
-import org.carrel.port.Identities.Identity;
+import org.carrel.base.http.Answer;
+import org.carrel.session.access.Admission.Hindrance;
+import org.carrel.auth.identity.Identities.Identity;
 
 /// Carries requests to sessions: under a lease that is held already, or else asked for, and then in an exchange. Where
 /// one of these fails, another copy of a service is tried, or a page says why. One for each event loop.

@@ -9,8 +9,8 @@ import org.carrel.domain.user.Principal;
 import org.carrel.gateway.http1.RequestRewrite;
 import org.carrel.gateway.http1.ResponseRewrite;
 import org.carrel.gateway.http1.Way;
-import org.carrel.http.Header;
-import org.carrel.port.Admission.Verdict.Open;
+import org.carrel.base.http.Header;
+import org.carrel.session.access.Admission.Verdict.Open;
 
 /// How the heads of one visitor's requests to one session, and of their answers, are written anew. Kept with the lease:
 /// the next request nearly always needs the same.

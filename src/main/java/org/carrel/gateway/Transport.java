@@ -34,8 +34,8 @@ import java.util.Optional;
 import jdk.net.ExtendedSocketOptions;
 import jdk.net.UnixDomainPrincipal;
 import org.carrel.domain.machine.Endpoint;
-import org.carrel.door.LastingRegistrations;
-import org.carrel.port.SocketOwner;
+import org.carrel.cluster.transport.LastingRegistrations;
+import org.carrel.session.access.SocketOwner;
 
 /// How sockets are made: native epoll where it can be had, else what the JDK offers.
 enum Transport {

@@ -11,8 +11,8 @@ import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
-import org.carrel.port.HomeFiles;
-import org.carrel.port.ReplicaFiles;
+import org.carrel.launch.storage.HomeFiles;
+import org.carrel.launch.storage.ReplicaFiles;
 
 /// Turns a launch spec into a workload that outlives this program, and finds it again by its handle.
 /// Contract test: `LauncherContract`.

@@ -5,12 +5,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.machine.NodeId;
-import org.carrel.port.OtherNode;
-import org.carrel.port.ShutOuts;
-import org.carrel.port.Views;
-import org.carrel.trust.ShutOutList;
-import org.carrel.trust.ShutOutList.Word;
-import org.carrel.trust.Trust;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.ShutOuts;
+import org.carrel.cluster.view.Views;
+import org.carrel.cluster.trust.ShutOutList;
+import org.carrel.cluster.trust.ShutOutList.Word;
+import org.carrel.cluster.trust.Trust;
 
 /// Shuts machines out of the cluster, where its private key is. A node that is alone knows no other.
 final class ClusterShutOuts implements ShutOuts {

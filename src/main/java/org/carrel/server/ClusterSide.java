@@ -21,74 +21,75 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.carrel.agent.Agent;
 import org.carrel.auth.Auth;
-import org.carrel.cluster.ClusterViews;
-import org.carrel.cluster.Membership;
+import org.carrel.auth.identity.UserStatuses;
+import org.carrel.base.Failures;
+import org.carrel.base.audit.Audit;
+import org.carrel.base.metrics.Metrics;
+import org.carrel.cluster.DoorUrl;
+import org.carrel.cluster.Invites;
+import org.carrel.cluster.Node;
+import org.carrel.cluster.Nodes;
+import org.carrel.cluster.Peers;
+import org.carrel.cluster.Probes;
+import org.carrel.cluster.ShutOuts;
+import org.carrel.cluster.legacy.LegacyBridge;
+import org.carrel.cluster.legacy.LegacyRevokedNodes;
+import org.carrel.cluster.membership.ClusterViews;
+import org.carrel.cluster.membership.Membership;
+import org.carrel.cluster.rpc.ClusterAdmission;
+import org.carrel.cluster.rpc.ClusterCodes;
+import org.carrel.cluster.rpc.ClusterSessions;
+import org.carrel.cluster.rpc.DoorProbes;
+import org.carrel.cluster.rpc.LegacyReplication;
+import org.carrel.cluster.rpc.Neighbours;
+import org.carrel.cluster.rpc.NodeServer;
+import org.carrel.cluster.rpc.RemoteNodes;
+import org.carrel.cluster.rpc.RemoteRenewal;
+import org.carrel.cluster.rpc.StoreReplication;
+import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.cluster.transport.ConnectionLimiters;
+import org.carrel.cluster.transport.Door;
+import org.carrel.cluster.transport.DoorCounts;
+import org.carrel.cluster.transport.DoorLimits;
+import org.carrel.cluster.transport.JoinServer;
+import org.carrel.cluster.transport.PeerCalls;
+import org.carrel.cluster.transport.WebDoor;
+import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.cluster.trust.NodeIdentity;
+import org.carrel.cluster.trust.PeerRefusals;
+import org.carrel.cluster.trust.Role;
+import org.carrel.cluster.trust.ShutOutList;
+import org.carrel.cluster.trust.Trust;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.Views;
 import org.carrel.config.Settings;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.membership.Candidate;
-import org.carrel.door.ConnectionLimiters;
-import org.carrel.door.Door;
-import org.carrel.door.DoorCounts;
-import org.carrel.door.DoorLimits;
-import org.carrel.door.JoinServer;
-import org.carrel.door.PeerCalls;
-import org.carrel.door.WebDoor;
+import org.carrel.feature.usage.Books;
 import org.carrel.gateway.restart.Listening;
 import org.carrel.gateway.restart.Sockets;
-import org.carrel.ledger.Books;
-import org.carrel.legacy.LegacyBridge;
-import org.carrel.legacy.LegacyRevokedNodes;
-import org.carrel.port.Admission;
-import org.carrel.port.Audit;
-import org.carrel.port.DoorUrl;
-import org.carrel.port.HandOverCodes;
-import org.carrel.port.Invites;
-import org.carrel.port.Node;
-import org.carrel.port.Nodes;
-import org.carrel.port.OtherNode;
-import org.carrel.port.Peers;
-import org.carrel.port.Probes;
-import org.carrel.port.Sessions;
-import org.carrel.port.ShutOuts;
-import org.carrel.port.UserStatuses;
-import org.carrel.port.Views;
-import org.carrel.remote.ClusterAdmission;
-import org.carrel.remote.ClusterCodes;
-import org.carrel.remote.ClusterSessions;
-import org.carrel.remote.DoorProbes;
-import org.carrel.remote.LegacyReplication;
-import org.carrel.remote.Neighbours;
-import org.carrel.remote.NodeServer;
-import org.carrel.remote.RemoteNodes;
-import org.carrel.remote.RemoteRenewal;
-import org.carrel.remote.StoreReplication;
-import org.carrel.store.ReplicatedStore;
-import org.carrel.telemetry.Metrics;
-import org.carrel.trust.ClusterKey;
-import org.carrel.trust.NodeIdentity;
-import org.carrel.trust.PeerRefusals;
-import org.carrel.trust.Role;
-import org.carrel.trust.ShutOutList;
-import org.carrel.trust.Trust;
+import org.carrel.session.Sessions;
+import org.carrel.session.access.Admission;
+import org.carrel.session.access.HandOverCodes;
+import org.carrel.session.agent.Agent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The cluster as this node's parts see it, and the door by which the others see this node. Where there is no cluster
 /// key it is a cluster of one. Opened behind the agent and before the gateway.
-final class ClusterSide implements AutoCloseable {
+public final class ClusterSide implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterSide.class);
     static final String COOKIES = "cookies";
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     final Optional<Peering> peering;
     /// each machine, this one too
-    final Nodes nodes;
+    public final Nodes nodes;
     /// with the sessions of all nodes
-    final Views views;
-    final Sessions sessions;
+    public final Views views;
+    public final Sessions sessions;
     final Admission admission;
     final HandOverCodes codes;
     /// of this node's workloads that speak first
@@ -313,7 +314,7 @@ final class ClusterSide implements AutoCloseable {
     }
 
     /// By its certificate. Else the other nodes answer nothing that is asked for a user.
-    boolean isGateway() {
+    public boolean isGateway() {
         return trust().isEmpty() || isGateway(trust().get());
     }
 

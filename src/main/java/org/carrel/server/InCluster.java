@@ -9,23 +9,24 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
-import org.carrel.agent.Agent;
-import org.carrel.cluster.ClusterViews;
-import org.carrel.cluster.MdnsNames;
-import org.carrel.cluster.Membership;
-import org.carrel.cluster.TlsEngines;
+import org.carrel.base.metrics.Metrics;
+import org.carrel.cluster.Members;
+import org.carrel.cluster.membership.ClusterViews;
+import org.carrel.cluster.membership.MdnsNames;
+import org.carrel.cluster.membership.Membership;
+import org.carrel.cluster.membership.TlsEngines;
+import org.carrel.cluster.trust.Mutual;
+import org.carrel.cluster.trust.Role;
+import org.carrel.cluster.trust.ShutOutList;
+import org.carrel.cluster.trust.Trust;
+import org.carrel.cluster.view.OtherNode;
 import org.carrel.config.ClusterSettings;
 import org.carrel.config.Settings;
+import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.port.AppCatalog;
-import org.carrel.port.Members;
-import org.carrel.port.OtherNode;
-import org.carrel.telemetry.Metrics;
-import org.carrel.trust.Mutual;
-import org.carrel.trust.Role;
-import org.carrel.trust.ShutOutList;
-import org.carrel.trust.Trust;
+import org.carrel.feature.homes.HomeSide;
+import org.carrel.session.agent.Agent;
 
 /// This node's membership: opened last, closed first. Nothing else waits for it.
 final class InCluster implements Members, AutoCloseable {

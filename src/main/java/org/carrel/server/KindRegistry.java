@@ -14,15 +14,15 @@ import org.carrel.domain.kind.AppKinds;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.KindTrait;
 import org.carrel.domain.kind.ProxyRules;
-import org.carrel.kind.CookieKeys;
-import org.carrel.kind.JupyterDriver;
-import org.carrel.kind.KindDriver;
-import org.carrel.kind.RStudioDriver;
-import org.carrel.kind.RserveDriver;
-import org.carrel.kind.ShinyDriver;
-import org.carrel.kind.WebDriver;
+import org.carrel.session.kind.CookieKeys;
+import org.carrel.session.kind.JupyterDriver;
+import org.carrel.session.kind.KindDriver;
+import org.carrel.session.kind.RStudioDriver;
+import org.carrel.session.kind.RserveDriver;
+import org.carrel.session.kind.ShinyDriver;
+import org.carrel.session.kind.WebDriver;
 import org.carrel.launch.Launcher;
-import org.carrel.publish.build.DirectoryLauncher;
+import org.carrel.feature.publishing.build.DirectoryLauncher;
 
 /// The plug-ins of this program, named one by one: what isn't in this list isn't in the program.
 public final class KindRegistry {
@@ -108,7 +108,7 @@ public final class KindRegistry {
     }
 
     /// Whether its sessions need a home: their user's, or the app's storage.
-    boolean keepsFiles(App app) {
+    public boolean keepsFiles(App app) {
         return app.storage().isPresent() || app.where().files().orElse(traits.has(app.kind(), KindTrait.KEEPS_FILES));
     }
 

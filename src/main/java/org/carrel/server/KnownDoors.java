@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.carrel.domain.membership.Candidate;
-import org.carrel.port.OtherNode;
-import org.carrel.port.Peers;
-import org.carrel.port.Views;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.Peers;
+import org.carrel.cluster.view.Views;
 
 /// The other nodes' doors: what the settings name, and what the members say of themselves. Asked every second by many,
 /// so names are looked up anew only when others are known, or after a while: one that can't be resolved now may be

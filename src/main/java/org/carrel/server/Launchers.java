@@ -15,18 +15,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.carrel.auth.OidcProviders;
-import org.carrel.config.LedgerSettings;
-import org.carrel.config.MailSettings;
+import org.carrel.feature.usage.LedgerSettings;
+import org.carrel.base.mail.MailSettings;
 import org.carrel.config.OidcSettings;
 import org.carrel.config.Settings;
 import org.carrel.domain.app.Attachment;
 import org.carrel.domain.machine.Endpoint;
-import org.carrel.launch.MachineEngines;
+import org.carrel.feature.pools.engine.MachineEngines;
 import org.carrel.launch.process.Directories;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.launch.process.StarterProcess;
-import org.carrel.mail.Mailer;
-import org.carrel.trust.Reader;
+import org.carrel.base.mail.Mailer;
+import org.carrel.base.file.Reader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,7 +62,7 @@ public final class Launchers implements AutoCloseable {
 
     /// @param uids where users' uids are kept; programs that share a machine share it
     /// @param ahead of these launchers alone; where nothing was begun ahead it is begun now
-    static Launchers begin(Optional<RootAhead> ahead, Settings settings, Path uids)
+    public static Launchers begin(Optional<RootAhead> ahead, Settings settings, Path uids)
             throws IOException, InterruptedException {
         Optional<RootAhead> mine = ahead.isPresent() ? ahead : RootAhead.begin();
         if (mine.isEmpty()) return ofOneUid(settings);
@@ -98,7 +98,7 @@ public final class Launchers implements AutoCloseable {
                 .withPamService(settings.pamService());
     }
 
-    void giveUpRoot(Settings settings) throws IOException, InterruptedException {
+    public void giveUpRoot(Settings settings) throws IOException, InterruptedException {
         if (root.isEmpty() || !Privileges.isRoot()) return;
         Account account = root.get().account();
         giveAway(settings, account);
@@ -165,7 +165,7 @@ public final class Launchers implements AutoCloseable {
     }
 
     /// To be closed by whoever asked.
-    ProcessLauncher launcher() throws IOException {
+    public ProcessLauncher launcher() throws IOException {
         if (root.isPresent() && Privileges.isRoot())
             throw new IllegalStateException("root privileges have not been dropped");
         return root.isPresent() ? root.get().starter().launcher(directories) : ProcessLauncher.ofOneUid(directories);
@@ -192,7 +192,7 @@ public final class Launchers implements AutoCloseable {
         return stateDirectory.resolve("uids");
     }
 
-    static Path agentDirectory(Settings settings) {
+    public static Path agentDirectory(Settings settings) {
         return StateDirectory.AGENT.in(settings);
     }
 
@@ -213,7 +213,7 @@ public final class Launchers implements AutoCloseable {
         return StateDirectory.NODE.in(settings);
     }
 
-    static Path homeDirectory(Settings settings) {
+    public static Path homeDirectory(Settings settings) {
         return StateDirectory.HOME.in(settings);
     }
 
@@ -221,7 +221,7 @@ public final class Launchers implements AutoCloseable {
         return StateDirectory.AUDIT.in(settings);
     }
 
-    static Path ledgerDirectory(Settings settings) {
+    public static Path ledgerDirectory(Settings settings) {
         return StateDirectory.LEDGER.in(settings);
     }
 
@@ -238,11 +238,11 @@ public final class Launchers implements AutoCloseable {
         return StateDirectory.PORTAL.in(settings);
     }
 
-    static Path publishingDirectory(Settings settings) {
+    public static Path publishingDirectory(Settings settings) {
         return StateDirectory.PUBLISHING.in(settings);
     }
 
-    static Path publishedDirectory(Settings settings) {
+    public static Path publishedDirectory(Settings settings) {
         return StateDirectory.PUBLISHED.in(settings);
     }
 

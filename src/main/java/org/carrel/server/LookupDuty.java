@@ -16,10 +16,10 @@ import org.carrel.domain.placement.StableHash;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.UserId;
-import org.carrel.port.OtherNode;
-import org.carrel.port.View;
-import org.carrel.port.Views;
-import org.carrel.trust.Role;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
+import org.carrel.cluster.trust.Role;
 
 /// Whom this node asks the providers about: whoever may be signed in, has a session or a token. Of all gateways within
 /// reach one asks for each user; while two of them see different ones, both may.

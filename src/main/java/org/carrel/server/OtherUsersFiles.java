@@ -9,16 +9,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.carrel.auth.file.UsersFile;
-import org.carrel.auth.register.NamesElsewhere;
+import org.carrel.auth.registry.NamesElsewhere;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.UserId;
-import org.carrel.port.FileUsers;
-import org.carrel.port.Nodes;
-import org.carrel.port.Nodes.Heard;
-import org.carrel.port.OtherNode;
-import org.carrel.port.View;
-import org.carrel.port.Views;
-import org.carrel.trust.Role;
+import org.carrel.auth.identity.FileUsers;
+import org.carrel.cluster.Nodes;
+import org.carrel.cluster.Nodes.Heard;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
+import org.carrel.cluster.trust.Role;
 
 /// Asks the other gateways whom their users files name, when somebody new is to come. What one has told counts on while
 /// it is away. One that has been out of reach since this program began holds up nobody: `DifferingUsers` compares its

@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.Optional;
 import org.carrel.domain.session.PageError;
 import org.carrel.domain.session.SessionId;
-import org.carrel.port.PageErrors;
-import org.carrel.store.NodeGroup;
-import org.carrel.store.RecordType;
-import org.carrel.store.ReplicatedMap;
-import org.carrel.store.ReplicatedStore;
+import org.carrel.session.PageErrors;
+import org.carrel.cluster.store.NodeGroup;
+import org.carrel.cluster.store.RecordType;
+import org.carrel.cluster.store.ReplicatedMap;
+import org.carrel.cluster.store.ReplicatedStore;
 
 /// Page errors in the replicated store: every node writes those of its sessions, and gateways read all (docs/adr/0064).
 final class PageErrorStore implements PageErrors {

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.file.AtomicFile;
-import org.carrel.file.WriteFault;
+import org.carrel.base.file.AtomicFile;
+import org.carrel.base.file.WriteFault;
 
 /// Where this program lies and how to start a part of it as a process of its own.
 public final class Program {
@@ -68,9 +68,9 @@ public final class Program {
         Path copy = readable.resolve("hello");
         copy(
                 List.of(
-                        "org/carrel/hello/Hello.class",
-                        "org/carrel/hello/HelloConnection.class",
-                        "org/carrel/hello/HelloConnection$ChannelOutput.class",
+                        "org/carrel/tools/hello/Hello.class",
+                        "org/carrel/tools/hello/HelloConnection.class",
+                        "org/carrel/tools/hello/HelloConnection$ChannelOutput.class",
                         "hello/index.html"),
                 copy);
         return List.of(
@@ -81,7 +81,7 @@ public final class Program {
                 "-Xss512k",
                 "-cp",
                 copy.toString(),
-                "org.carrel.hello.Hello");
+                "org.carrel.tools.hello.Hello");
     }
 
     /// Sessions that run may be reading it: they see the old one or the new one.

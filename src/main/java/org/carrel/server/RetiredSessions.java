@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Map;
 import org.carrel.gateway.restart.Message.Holder;
 import org.carrel.gateway.restart.Message.Use;
-import org.carrel.port.AccessRequest;
-import org.carrel.port.Admission;
-import org.carrel.port.Admission.Verdict;
-import org.carrel.port.Lease;
+import org.carrel.session.access.AccessRequest;
+import org.carrel.session.access.Admission;
+import org.carrel.session.access.Admission.Verdict;
+import org.carrel.session.access.Lease;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -2,6 +2,7 @@ package org.carrel.server;
 
 import java.io.IOException;
 import java.util.Optional;
+import org.carrel.base.Ahead;
 import org.carrel.gateway.Gateway;
 import org.carrel.launch.process.StarterProcess;
 import org.slf4j.LoggerFactory;

@@ -24,10 +24,10 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.UserId;
-import org.carrel.http.Feed;
-import org.carrel.port.Nodes;
-import org.carrel.port.View;
-import org.carrel.port.Views;
+import org.carrel.base.http.Feed;
+import org.carrel.cluster.Nodes;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

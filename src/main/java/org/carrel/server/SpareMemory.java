@@ -1,7 +1,7 @@
 package org.carrel.server;
 
 import java.time.Duration;
-import org.carrel.port.Cadence;
+import org.carrel.base.Cadence;
 
 /// Gives back to the machine what the heap holds of garbage: sessions are to have it. The collector clears only the
 /// young part until the heap is at its bound, while each change of a large users file, or of many apps, leaves some

@@ -16,8 +16,8 @@ import org.carrel.auth.pam.PamService;
 import org.carrel.config.PamSettings;
 import org.carrel.config.ProviderSettings;
 import org.carrel.config.Settings;
-import org.carrel.file.LockFile;
-import org.carrel.file.WriteFault;
+import org.carrel.base.file.LockFile;
+import org.carrel.base.file.WriteFault;
 import org.carrel.gateway.restart.Listening;
 import org.carrel.launch.process.ProcessLauncher;
 import org.slf4j.Logger;
@@ -104,7 +104,7 @@ public final class StartupChecks {
     }
 
     /// @param agent directory of the agent's own files
-    static boolean isInUse(Path agent) throws IOException {
+    public static boolean isInUse(Path agent) throws IOException {
         if (!Files.exists(agent.resolve(LOCK))) return false;
         Optional<FileChannel> lock = LockFile.take(agent.resolve(LOCK));
         if (lock.isPresent()) lock.get().close();

@@ -6,7 +6,7 @@ import org.carrel.config.Settings;
 /// The directories in which Carrel's own user stores state. The state directory itself belongs to root, so each of
 /// these is created and handed over before root is given up (`Launchers`). A new constant needs nothing else to be
 /// handed over and to be included in backups (`BackupScope`).
-enum StateDirectory {
+public enum StateDirectory {
     /// The agent's journal and sockets. Sessions' files are elsewhere and belong to their users.
     AGENT("agent"),
     AUDIT("audit"),
@@ -35,11 +35,11 @@ enum StateDirectory {
         this.directoryName = directoryName;
     }
 
-    Path in(Settings settings) {
+    public Path in(Settings settings) {
         return in(settings.stateDirectory());
     }
 
-    Path in(Path stateDirectory) {
+    public Path in(Path stateDirectory) {
         return stateDirectory.resolve(directoryName);
     }
 }

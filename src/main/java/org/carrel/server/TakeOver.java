@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import org.carrel.api.ProgramVersion;
+import org.carrel.base.ProgramVersion;
 import org.carrel.config.Settings;
 import org.carrel.gateway.restart.HandedConnection;
 import org.carrel.gateway.restart.Listening;

@@ -10,7 +10,7 @@ import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.UserId;
-import org.carrel.port.SessionExtras;
+import org.carrel.session.SessionExtras;
 
 /// The providers whose access tokens come into their users' sessions, as the settings say.
 /// @param users whom no file names

@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.carrel.store.ReplicatedStore;
+import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.support.MergeLaws;
 import org.carrel.support.TestClock;
 import org.junit.jupiter.api.BeforeEach;

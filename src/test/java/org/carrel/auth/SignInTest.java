@@ -16,7 +16,7 @@ import org.carrel.auth.SignIn.Outcome;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.Subject;
 import org.carrel.domain.user.UserId;
-import org.carrel.port.Audit;
+import org.carrel.base.audit.Audit;
 import org.carrel.support.Await;
 import org.carrel.support.Stores;
 import org.carrel.support.TestRequest;

@@ -21,7 +21,7 @@ import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.carrel.support.PemFiles;
-import org.carrel.trust.ServerKey;
+import org.carrel.cluster.trust.ServerKey;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

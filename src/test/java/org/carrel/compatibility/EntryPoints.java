@@ -18,24 +18,24 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.carrel.api.Json;
+import org.carrel.base.json.Json;
 import org.carrel.cli.CarrelCommand;
 import org.carrel.cli.CommandEnvironment;
 import org.carrel.config.Configuration;
 import org.carrel.main.Main;
-import org.carrel.rest.ApiServer;
+import org.carrel.web.rest.ApiServer;
 import org.carrel.server.KindRegistry;
 
 /// The only class of this package that refers to the program's classes. If one of them moves or is renamed, follow it
 /// here. The recordings stay as they are.
 final class EntryPoints {
-    private static final String NODE_CALLS = "org.carrel.remote.NodeCalls";
-    private static final String POOL_MESSAGES = "org.carrel.remote.PoolWords";
+    private static final String NODE_CALLS = "org.carrel.cluster.rpc.NodeCalls";
+    private static final String POOL_MESSAGES = "org.carrel.feature.pools.service.PoolWords";
     private static final String POOL_RESPONSE = POOL_MESSAGES + "$Told";
-    private static final String JOIN_REQUEST = "org.carrel.door.JoinWords$Join";
-    private static final String JOIN_RESPONSE = "org.carrel.door.JoinWords$Joined";
-    private static final String STREAM_HEADER = "org.carrel.door.Preface$Words";
-    private static final String GOSSIP = "org.carrel.cluster.NodeGossip";
+    private static final String JOIN_REQUEST = "org.carrel.cluster.transport.JoinWords$Join";
+    private static final String JOIN_RESPONSE = "org.carrel.cluster.transport.JoinWords$Joined";
+    private static final String STREAM_HEADER = "org.carrel.cluster.transport.Preface$Words";
+    private static final String GOSSIP = "org.carrel.cluster.membership.NodeGossip";
     /// The constant with the key of each gossip entry, and the record that the entry holds.
     private static final Map<String, String> GOSSIP_ENTRIES =
             Map.of("ABOUT", "About", "LOAD", "Load", "SESSIONS", "Live", "GUESTS", "Beside");

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.base.yaml.SettingsReport;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Container;
 import org.carrel.domain.app.Container.Pull;

@@ -12,6 +12,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.carrel.base.yaml.SettingsReport;
+import org.carrel.base.yaml.SettingsTree;
+import org.carrel.base.yaml.SourcePosition;
 import org.carrel.server.KindRegistry;
 import org.junit.jupiter.api.Test;
 

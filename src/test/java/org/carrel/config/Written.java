@@ -12,14 +12,14 @@ import org.carrel.config.Configuration.Loaded;
 import org.carrel.server.KindRegistry;
 
 /// A settings file in a directory of a test, read as on a machine with 8 GiB, 4 cores and the name Lab-1.
-final class Written {
-    static final MachineSize MACHINE = new MachineSize("Lab-1.example.org", 8L << 30, 4);
+public final class Written {
+    public static final MachineSize MACHINE = new MachineSize("Lab-1.example.org", 8L << 30, 4);
 
     private final Path directory;
     private final Map<String, String> environment = new LinkedHashMap<>();
     private final Map<String, String> flags = new LinkedHashMap<>();
 
-    Written(Path directory) {
+    public Written(Path directory) {
         this.directory = directory;
     }
 
@@ -27,11 +27,11 @@ final class Written {
         return directory.resolve("carrel.yaml");
     }
 
-    Written file(String text) {
+    public Written file(String text) {
         return file(directory.resolve("carrel.yaml"), text);
     }
 
-    Written file(Path file, String text) {
+    public Written file(Path file, String text) {
         try {
             Files.createDirectories(file.getParent());
             Files.writeString(file, text);
@@ -63,7 +63,7 @@ final class Written {
                 Optional.empty());
     }
 
-    Settings settings() {
+    public Settings settings() {
         return switch (configuration().load()) {
             case Loaded.Usable usable -> usable.settings();
             case Loaded.Unusable unusable ->
@@ -72,7 +72,7 @@ final class Written {
     }
 
     /// what there is to say, with the directory of the test taken out
-    List<String> said() {
+    public List<String> said() {
         return configuration().load().report().lines().stream()
                 .map(line -> line.replace(directory + "/", ""))
                 .toList();

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.carrel.api.Json;
+import org.carrel.base.json.Json;
 import org.carrel.e2e.RunningCarrel.Said;
 import org.carrel.support.Needs;
 import org.carrel.support.tier.LongScenario;

@@ -34,7 +34,7 @@ class BackupTripTest {
                     kind: web
                     files: true
                     command: [sh, -c, 'echo x >> ~/here; echo $(wc -l < ~/here) beginnings here; exec "$@"', desk,
-                        %s, -Xmx64m, -cp, %s, org.carrel.hello.Hello, --socket, "{socket}"]
+                        %s, -Xmx64m, -cp, %s, org.carrel.tools.hello.Hello, --socket, "{socket}"]
                 """.formatted(java, hello))) {
             Files.copy(
                     Path.of("src/main/resources/web/logo.svg"), carrel.state().resolve("logo.svg"));

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
-import org.carrel.api.Json;
+import org.carrel.base.json.Json;
 import org.carrel.auth.oidc.ProviderDouble;
 import org.carrel.auth.oidc.Vendor;
 import org.junit.jupiter.api.Tag;

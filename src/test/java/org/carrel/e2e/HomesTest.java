@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.carrel.cluster.Members;
+import org.carrel.cluster.membership.Members;
 import org.carrel.support.Needs;
 import org.carrel.support.ProgramJar;
-import org.carrel.trust.ClusterKey;
-import org.carrel.trust.ClusterName;
+import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.cluster.trust.ClusterName;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -246,12 +246,12 @@ class HomesTest {
                     storage: true
                     path: %6$s
                     command: [sh, -c, 'echo x | tee note >> "$CARREL_DATA_DIR/all"; test -e ~/all || echo $(wc -l < "$CARREL_DATA_DIR/all") responses; exec "$@"',
-                              survey, %4$s, -Xmx64m, -cp, %5$s, org.carrel.hello.Hello, --socket, "{socket}"]
+                              survey, %4$s, -Xmx64m, -cp, %5$s, org.carrel.tools.hello.Hello, --socket, "{socket}"]
                   desk:
                     kind: web
                     files: true
                     command: [sh, -c, 'echo x >> ~/here; echo $(wc -l < ~/here) beginnings here; exec "$@"', desk,
-                        %4$s, -Xmx64m, -cp, %5$s, org.carrel.hello.Hello, --socket, "{socket}"]
+                        %4$s, -Xmx64m, -cp, %5$s, org.carrel.tools.hello.Hello, --socket, "{socket}"]
                 """.formatted(number, key, NET, java, hello, hello.resolveSibling("survey")));
         running.add(carrel);
         return carrel;

@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.carrel.support.FreePort;
 import org.carrel.support.ProgramJar;
-import org.carrel.trust.ClusterKey;
-import org.carrel.trust.ClusterName;
+import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.cluster.trust.ClusterName;
 
 /// Programs with one cluster key, each at an address of this machine: `n1`, `n2` and so on, with the app `hello` and
 /// the same users.
@@ -80,7 +80,7 @@ final class LocalCluster implements AutoCloseable {
                 node: {name: n%d}
                 cluster: {key: %s, address: %s, door: %s, peers: [%s], mdns: off}
                 apps:
-                  hello: {kind: web, command: [%s, -Xmx64m, -cp, %s, org.carrel.hello.Hello, --socket, "{socket}"]}
+                  hello: {kind: web, command: [%s, -Xmx64m, -cp, %s, org.carrel.tools.hello.Hello, --socket, "{socket}"]}
                 """.formatted(
                                 number,
                                 above.resolve("key"),

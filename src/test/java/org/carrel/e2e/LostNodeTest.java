@@ -11,7 +11,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.carrel.cluster.Members;
+import org.carrel.cluster.membership.Members;
 import org.carrel.e2e.RunningCarrel.Said;
 import org.carrel.support.Needs;
 import org.carrel.support.ProgramJar;
@@ -112,7 +112,7 @@ class LostNodeTest {
                     kind: web
                     files: true
                     command: [sh, -c, 'echo text >> ~/thesis; touch ~/locked; chmod 0 ~/locked; exec "$@"', desk,
-                        %s, -Xmx64m, -cp, %s, org.carrel.hello.Hello, --socket, "{socket}"]
+                        %s, -Xmx64m, -cp, %s, org.carrel.tools.hello.Hello, --socket, "{socket}"]
                 homes: {replicas: {every: never}}
                 """.formatted(Path.of(System.getProperty("java.home"), "bin/java"), hello);
     }

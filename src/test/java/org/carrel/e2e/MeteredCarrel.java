@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.carrel.main.MeteredMain;
-import org.carrel.remote.SimulatedNeighbours;
+import org.carrel.cluster.rpc.SimulatedNeighbours;
 import org.carrel.support.FreePort;
 import org.carrel.support.ProgramJar;
 

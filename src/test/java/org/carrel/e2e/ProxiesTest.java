@@ -72,7 +72,7 @@ class ProxiesTest {
                 apps:
                   hello:
                     kind: web
-                    command: [%s, -Xmx64m, -cp, %s, org.carrel.hello.Hello, --socket, "{socket}"]
+                    command: [%s, -Xmx64m, -cp, %s, org.carrel.tools.hello.Hello, --socket, "{socket}"]
                 """.formatted(
                         port, Path.of(System.getProperty("java.home"), "bin", "java"), jar));
     }

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
-import org.carrel.api.Json;
+import org.carrel.base.json.Json;
 
 /// Publishes as the clients of Posit Connect do, at one gateway. What is refused fails the test, except by `send`.
 /// @param key a token of the scope `publish`

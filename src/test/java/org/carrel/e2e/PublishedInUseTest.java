@@ -22,7 +22,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
-import org.carrel.api.Json;
+import org.carrel.base.json.Json;
 import org.carrel.support.Await;
 import org.carrel.support.LocalCran;
 import org.carrel.support.Needs;

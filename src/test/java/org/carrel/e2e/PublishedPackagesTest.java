@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.carrel.api.Json;
+import org.carrel.base.json.Json;
 import org.carrel.support.LocalCran;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;

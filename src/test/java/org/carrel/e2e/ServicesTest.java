@@ -19,8 +19,8 @@ import org.carrel.support.FreePort;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.carrel.support.ProgramJar;
-import org.carrel.trust.ClusterKey;
-import org.carrel.trust.ClusterName;
+import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.cluster.trust.ClusterName;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -234,7 +234,7 @@ class ServicesTest {
                     anonymous: true
                     memory: 200M
                     install: [/bin/sh, -c, "echo made ready"]
-                    command: &hello [%s, -Xmx64m, -cp, %s, org.carrel.hello.Hello, --socket, "{socket}"]
+                    command: &hello [%s, -Xmx64m, -cp, %s, org.carrel.tools.hello.Hello, --socket, "{socket}"]
                   club: {kind: web, service: true, host: %s, memory: 200M, command: *hello}
                 """.formatted(name, above.resolve("key"), address, door, peer, java, hello, CLUB);
     }

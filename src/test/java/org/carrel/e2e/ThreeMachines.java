@@ -14,10 +14,10 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.carrel.cluster.Lan;
+import org.carrel.cluster.membership.Lan;
 import org.carrel.support.Await;
-import org.carrel.trust.ClusterKey;
-import org.carrel.trust.ClusterName;
+import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.cluster.trust.ClusterName;
 
 /// The cluster `n1`, `n2`, `n3`, each with a network of its own, and three apps: `stub`, `desk`, which keeps files,
 /// and `diary` in Shiny. Whatever happens between them, a test reaches each one's portal.

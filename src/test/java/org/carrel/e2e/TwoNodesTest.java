@@ -35,8 +35,8 @@ import org.carrel.support.FreePort;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.carrel.support.ProgramJar;
-import org.carrel.trust.ClusterKey;
-import org.carrel.trust.ClusterName;
+import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.cluster.trust.ClusterName;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -368,10 +368,10 @@ class TwoNodesTest {
                 cluster: {key: %s, address: %s, door: %d, peers: ["%s"], mdns: off}
                 groups: {admin: {per-user: 2}}
                 apps:
-                  hello: {kind: web, command: [%s, -Xmx64m, -cp, %s, org.carrel.hello.Hello, --socket, "{socket}"]}
+                  hello: {kind: web, command: [%s, -Xmx64m, -cp, %s, org.carrel.tools.hello.Hello, --socket, "{socket}"]}
                   members:
                     kind: web
-                    command: [%6$s, -Xmx64m, -cp, %7$s, org.carrel.hello.Hello, --socket, "{socket}"]
+                    command: [%6$s, -Xmx64m, -cp, %7$s, org.carrel.tools.hello.Hello, --socket, "{socket}"]
                     users: [ada, ben]
                 """.formatted(name, key, address, door, peer, java, hello);
     }

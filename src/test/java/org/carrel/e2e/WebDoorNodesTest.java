@@ -15,8 +15,8 @@ import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.carrel.support.Nginx;
 import org.carrel.support.ProgramJar;
-import org.carrel.trust.ClusterKey;
-import org.carrel.trust.ClusterName;
+import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.cluster.trust.ClusterName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -87,7 +87,7 @@ class WebDoorNodesTest {
                 node: {name: %s}
                 cluster: {key: %s/key, address: %s, door: %d, port: %d, mdns: off, %s}
                 apps:
-                  hello: {kind: web, command: [%s, -Xmx64m, -cp, %s/hello.jar, org.carrel.hello.Hello, --socket, "{socket}"]}
+                  hello: {kind: web, command: [%s, -Xmx64m, -cp, %s/hello.jar, org.carrel.tools.hello.Hello, --socket, "{socket}"]}
                 """.formatted(name, above, address, FreePort.next(), FreePort.next(), web, java, above);
     }
 }

@@ -12,7 +12,7 @@ import org.carrel.gateway.support.Backend;
 import org.carrel.gateway.support.RawClient;
 import org.carrel.gateway.support.RawClient.Reply;
 import org.carrel.gateway.support.Stage;
-import org.carrel.http.Answer;
+import org.carrel.base.http.Answer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -29,18 +29,18 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
-import org.carrel.http.Answer;
-import org.carrel.http.Feed;
-import org.carrel.http.Request;
-import org.carrel.http.RequestHead;
-import org.carrel.port.Admission;
-import org.carrel.port.Admission.Hindrance;
-import org.carrel.port.Identities;
-import org.carrel.port.Lease;
-import org.carrel.port.Pages;
-import org.carrel.port.Standing;
-import org.carrel.port.View;
-import org.carrel.port.Views;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Feed;
+import org.carrel.base.http.Request;
+import org.carrel.base.http.RequestHead;
+import org.carrel.session.access.Admission;
+import org.carrel.session.access.Admission.Hindrance;
+import org.carrel.auth.identity.Identities;
+import org.carrel.session.access.Lease;
+import org.carrel.session.access.Pages;
+import org.carrel.auth.identity.Standing;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
 
 /// The gateway alone, with as many routes as one likes, for `bench/run --gateway-only`: no agent, no sessions, but a
 /// cookie with a signature that is checked, leases that count, and metrics.

@@ -21,7 +21,7 @@ import org.carrel.gateway.support.Backend;
 import org.carrel.gateway.support.RawClient;
 import org.carrel.gateway.support.RawClient.Reply;
 import org.carrel.gateway.support.Stage;
-import org.carrel.port.Admission.Hindrance;
+import org.carrel.session.access.Admission.Hindrance;
 import org.carrel.support.FreePort;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -12,7 +12,7 @@ import org.carrel.domain.machine.Endpoint;
 import org.carrel.gateway.support.Backend;
 import org.carrel.gateway.support.RawClient;
 import org.carrel.gateway.support.Stage;
-import org.carrel.port.Admission.Hindrance;
+import org.carrel.session.access.Admission.Hindrance;
 import org.carrel.support.Needs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

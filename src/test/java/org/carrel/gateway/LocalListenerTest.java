@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.carrel.gateway.support.Backend;
 import org.carrel.gateway.support.Stage;
-import org.carrel.http.Answer;
+import org.carrel.base.http.Answer;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.junit.jupiter.api.AfterEach;

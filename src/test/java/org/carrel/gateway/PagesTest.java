@@ -16,8 +16,8 @@ import org.carrel.gateway.support.Backend;
 import org.carrel.gateway.support.RawClient;
 import org.carrel.gateway.support.RawClient.Reply;
 import org.carrel.gateway.support.Stage;
-import org.carrel.http.Answer;
-import org.carrel.http.Feed;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Feed;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -15,8 +15,8 @@ import org.carrel.gateway.support.Backend;
 import org.carrel.gateway.support.EchoSocket;
 import org.carrel.gateway.support.RawClient;
 import org.carrel.gateway.support.Stage;
-import org.carrel.http.Answer;
-import org.carrel.http.Feed;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Feed;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

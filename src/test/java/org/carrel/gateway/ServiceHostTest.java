@@ -14,7 +14,7 @@ import org.carrel.gateway.support.EchoSocket;
 import org.carrel.gateway.support.RawClient;
 import org.carrel.gateway.support.RawClient.Reply;
 import org.carrel.gateway.support.Stage;
-import org.carrel.port.Admission.Hindrance;
+import org.carrel.session.access.Admission.Hindrance;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

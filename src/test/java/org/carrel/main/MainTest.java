@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.carrel.api.ProgramVersion;
+import org.carrel.base.ProgramVersion;
 import org.carrel.cli.CarrelCommand;
 import org.carrel.cli.CommandEnvironment;
 import org.junit.jupiter.api.Test;

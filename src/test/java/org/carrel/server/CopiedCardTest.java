@@ -12,7 +12,7 @@ import org.carrel.config.Configuration;
 import org.carrel.config.Configuration.Loaded;
 import org.carrel.config.Settings;
 import org.carrel.domain.machine.NodeId;
-import org.carrel.trust.NodeIdentity;
+import org.carrel.cluster.trust.NodeIdentity;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

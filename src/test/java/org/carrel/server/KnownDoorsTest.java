@@ -16,10 +16,10 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.membership.Candidate;
 import org.carrel.domain.node.Metadata;
-import org.carrel.port.NodeFacts;
-import org.carrel.port.OtherNode;
-import org.carrel.port.View;
-import org.carrel.port.ViewBoard;
+import org.carrel.cluster.view.NodeFacts;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.ViewBoard;
 import org.junit.jupiter.api.Test;
 
 class KnownDoorsTest {

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.carrel.config.Configuration;
 import org.carrel.config.Settings;
-import org.carrel.trust.ClusterKey;
+import org.carrel.cluster.trust.ClusterKey;
 
 /// Several nodes in one JVM, each with the parts, sockets, files and starter that `carrel up --config FILE` gives
 /// it. For measurements of many nodes on a machine of few cores, where so many JVMs would be busy with compiling

@@ -13,10 +13,10 @@ import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
-import org.carrel.http.Answer;
-import org.carrel.http.Handler;
-import org.carrel.http.Request.Proof;
-import org.carrel.http.Routes;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Handler;
+import org.carrel.base.http.Request.Proof;
+import org.carrel.base.http.Routes;
 
 /// Calls a route with every kind of credential and every combination of scopes, and compares the result with a table
 /// that is written independently of `AccessPolicy`.

@@ -20,19 +20,19 @@ import org.carrel.auth.Enrolments;
 import org.carrel.auth.ProxyClaims;
 import org.carrel.auth.UserDirectory;
 import org.carrel.auth.file.PasswordHash;
-import org.carrel.auth.invitation.UserInvitations;
-import org.carrel.auth.register.NamesElsewhere;
-import org.carrel.auth.register.UserDesk;
-import org.carrel.auth.register.UserRegister;
+import org.carrel.feature.users.UserInvitations;
+import org.carrel.auth.registry.NamesElsewhere;
+import org.carrel.auth.registry.UserDesk;
+import org.carrel.auth.registry.UserRegister;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
-import org.carrel.legacy.LegacyCredentials;
-import org.carrel.legacy.LegacyUsers;
-import org.carrel.port.Audit;
-import org.carrel.port.Identities.Identity;
-import org.carrel.store.ReplicatedStore;
+import org.carrel.cluster.legacy.LegacyCredentials;
+import org.carrel.cluster.legacy.LegacyUsers;
+import org.carrel.base.audit.Audit;
+import org.carrel.auth.identity.Identities.Identity;
+import org.carrel.cluster.store.ReplicatedStore;
 
 /// The users, tokens and sign-ins of one gateway, on a disk in memory. All such nodes accept each other's cookies.
 public final class AuthNode {

@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.carrel.course.CourseStore;
-import org.carrel.course.Courses;
+import org.carrel.feature.courses.CourseStore;
+import org.carrel.feature.courses.Courses;
 import org.carrel.domain.app.AppId;
-import org.carrel.domain.course.Course;
-import org.carrel.domain.course.Schedule;
+import org.carrel.feature.courses.model.Course;
+import org.carrel.feature.courses.model.Schedule;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
@@ -24,7 +24,7 @@ import org.carrel.domain.placement.KnownNodes;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
-import org.carrel.port.AppCatalog;
+import org.carrel.config.catalog.AppCatalog;
 
 /// Courses with machines and people in the test's hand.
 public final class CourseHouse {

@@ -3,9 +3,9 @@ package org.carrel.support;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
-import org.carrel.http.RequestId;
-import org.carrel.port.Begun;
-import org.carrel.port.Sessions;
+import org.carrel.base.http.RequestId;
+import org.carrel.session.Begun;
+import org.carrel.session.Sessions;
 
 class FakeAgentTest extends SessionsContract {
     private final FakeAgent agent = FakeAgent.withApps();

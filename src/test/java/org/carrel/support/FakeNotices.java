@@ -2,8 +2,8 @@ package org.carrel.support;
 
 import java.util.List;
 import java.util.Optional;
-import org.carrel.domain.portal.Notice;
-import org.carrel.port.Notices;
+import org.carrel.feature.notices.Notice;
+import org.carrel.feature.notices.Notices;
 
 /// Shows what was announced, whenever it is.
 public final class FakeNotices implements Notices {

@@ -13,14 +13,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.domain.pool.EngineGuarantees;
-import org.carrel.domain.pool.Generation;
-import org.carrel.domain.pool.PoolPlan;
-import org.carrel.domain.pool.PoolRules;
-import org.carrel.domain.pool.SlotState;
-import org.carrel.domain.pool.SlotToken;
+import org.carrel.feature.pools.model.EngineGuarantees;
+import org.carrel.feature.pools.model.Generation;
+import org.carrel.feature.pools.model.PoolPlan;
+import org.carrel.feature.pools.model.PoolRules;
+import org.carrel.feature.pools.model.SlotState;
+import org.carrel.feature.pools.model.SlotToken;
 import org.carrel.domain.user.UserId;
-import org.carrel.port.Pools;
+import org.carrel.feature.pools.service.Pools;
 
 /// One pool in memory. Its machines boot in no time, and are refilled behind each user up to its size.
 public final class FakePools implements Pools {

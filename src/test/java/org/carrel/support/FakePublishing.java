@@ -8,22 +8,22 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.carrel.domain.app.SecretValue;
-import org.carrel.domain.publish.AccountNames;
-import org.carrel.domain.publish.AppNames;
-import org.carrel.domain.publish.AppRecord;
-import org.carrel.domain.publish.AppVersion;
-import org.carrel.domain.publish.Deployment;
-import org.carrel.domain.publish.Digest;
-import org.carrel.domain.publish.Permissions;
-import org.carrel.domain.publish.PublishedApp;
-import org.carrel.domain.publish.Release;
-import org.carrel.domain.publish.Requirements;
+import org.carrel.feature.publishing.model.AccountNames;
+import org.carrel.feature.publishing.model.AppNames;
+import org.carrel.feature.publishing.model.AppRecord;
+import org.carrel.feature.publishing.model.AppVersion;
+import org.carrel.feature.publishing.model.Deployment;
+import org.carrel.feature.publishing.model.Digest;
+import org.carrel.feature.publishing.model.Permissions;
+import org.carrel.feature.publishing.model.PublishedApp;
+import org.carrel.feature.publishing.model.Release;
+import org.carrel.feature.publishing.model.Requirements;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
-import org.carrel.port.Accounts;
-import org.carrel.port.PublishRefusal;
-import org.carrel.port.Publishing;
-import org.carrel.publish.ListedAccounts;
+import org.carrel.auth.identity.Accounts;
+import org.carrel.feature.publishing.service.PublishRefusal;
+import org.carrel.feature.publishing.service.Publishing;
+import org.carrel.feature.publishing.service.ListedAccounts;
 
 /// One app of ada's in path mode, whose first version is live. Every upload is built at once.
 public class FakePublishing implements Publishing {

@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.carrel.domain.access.UserStatus;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
-import org.carrel.port.Accounts;
-import org.carrel.port.UserStatuses;
+import org.carrel.auth.identity.Accounts;
+import org.carrel.auth.identity.UserStatuses;
 
 /// Users and accounts that a test changes. A user is unknown until the test has set a status.
 public final class FakeUsers implements Accounts {

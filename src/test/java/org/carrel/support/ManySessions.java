@@ -13,7 +13,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.UserId;
-import org.carrel.port.SessionTable;
+import org.carrel.cluster.view.SessionTable;
 
 /// Sessions by number, for tests of what is read among many.
 public final class ManySessions {

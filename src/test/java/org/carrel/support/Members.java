@@ -11,8 +11,8 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.membership.Candidate;
 import org.carrel.domain.node.Metadata;
-import org.carrel.port.NodeFacts;
-import org.carrel.port.OtherNode;
+import org.carrel.cluster.view.NodeFacts;
+import org.carrel.cluster.view.OtherNode;
 
 /// Other nodes, as a view tells of them.
 public final class Members {

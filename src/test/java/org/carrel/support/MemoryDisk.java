@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.carrel.store.Disk;
+import org.carrel.cluster.store.Disk;
 
 /// A disk for the replicated store that can be filled up and copied.
 public final class MemoryDisk implements Disk {

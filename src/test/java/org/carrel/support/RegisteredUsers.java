@@ -14,13 +14,13 @@ import java.util.function.Supplier;
 import org.carrel.auth.Account;
 import org.carrel.auth.Auth;
 import org.carrel.auth.UserDirectory;
-import org.carrel.auth.invitation.UserInvitations;
-import org.carrel.auth.register.NamesElsewhere;
-import org.carrel.auth.register.UserDesk;
-import org.carrel.auth.register.UserRegister;
+import org.carrel.feature.users.UserInvitations;
+import org.carrel.auth.registry.NamesElsewhere;
+import org.carrel.auth.registry.UserDesk;
+import org.carrel.auth.registry.UserRegister;
 import org.carrel.domain.user.UserId;
-import org.carrel.rest.Users;
-import org.carrel.store.ReplicatedStore;
+import org.carrel.feature.users.Users;
+import org.carrel.cluster.store.ReplicatedStore;
 
 /// A register in a directory that goes with the JVM, and the post that invitations are sent by.
 public final class RegisteredUsers {

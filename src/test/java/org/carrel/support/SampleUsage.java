@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Set;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.domain.usage.Drawn;
-import org.carrel.domain.usage.Tally;
-import org.carrel.domain.usage.UsagePeriod;
-import org.carrel.domain.usage.UsageQuery;
-import org.carrel.domain.usage.Use;
+import org.carrel.feature.usage.api.Drawn;
+import org.carrel.feature.usage.api.Tally;
+import org.carrel.feature.usage.model.UsagePeriod;
+import org.carrel.feature.usage.api.UsageQuery;
+import org.carrel.feature.usage.model.Use;
 import org.carrel.domain.user.Owner;
-import org.carrel.port.UsageReports;
+import org.carrel.feature.usage.api.UsageReports;
 
 /// What two users did yesterday, told by two of three machines.
 public final class SampleUsage implements UsageReports {

@@ -9,10 +9,10 @@ import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
-import org.carrel.http.Feed;
-import org.carrel.port.Progress;
-import org.carrel.port.Progress.Stage;
-import org.carrel.port.Sessions;
+import org.carrel.base.http.Feed;
+import org.carrel.session.Progress;
+import org.carrel.session.Progress.Stage;
+import org.carrel.session.Sessions;
 import org.junit.jupiter.api.Test;
 
 /// What `Sessions` promises, wherever the node is that has them.

@@ -6,13 +6,13 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.carrel.domain.machine.NodeId;
-import org.carrel.store.Batch;
-import org.carrel.store.Change;
-import org.carrel.store.Cursor;
-import org.carrel.store.Disk;
-import org.carrel.store.RecordType;
-import org.carrel.store.ReplicatedMap;
-import org.carrel.store.ReplicatedStore;
+import org.carrel.cluster.store.Batch;
+import org.carrel.cluster.store.Change;
+import org.carrel.cluster.store.Cursor;
+import org.carrel.cluster.store.Disk;
+import org.carrel.cluster.store.RecordType;
+import org.carrel.cluster.store.ReplicatedMap;
+import org.carrel.cluster.store.ReplicatedStore;
 
 /// Replicated stores in one process. They exchange records only when a test says so, and are partitioned otherwise.
 public final class Stores {

@@ -11,10 +11,10 @@ import java.util.Set;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
-import org.carrel.http.Header;
-import org.carrel.http.Request;
-import org.carrel.http.RequestHead;
-import org.carrel.http.RequestId;
+import org.carrel.base.http.Header;
+import org.carrel.base.http.Request;
+import org.carrel.base.http.RequestHead;
+import org.carrel.base.http.RequestId;
 
 /// A request with real values, built step by step. Immutable: each step gives a new one.
 ///

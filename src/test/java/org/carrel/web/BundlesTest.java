@@ -22,7 +22,7 @@ import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.idle.UseSignals;
 import org.carrel.domain.session.End;
-import org.carrel.port.Audit;
+import org.carrel.base.audit.Audit;
 import org.junit.jupiter.api.Test;
 
 /// The words of the pages: every language says all of them, and nothing is said that nobody asked for.

@@ -21,14 +21,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.carrel.api.HistoryInfo;
-import org.carrel.api.Items;
-import org.carrel.api.Json;
-import org.carrel.api.MachineInfo;
-import org.carrel.api.PoolsInfo;
-import org.carrel.api.ProgressInfo;
-import org.carrel.api.SessionInfo;
-import org.carrel.api.UsageInfo;
+import org.carrel.web.api.HistoryInfo;
+import org.carrel.base.json.Items;
+import org.carrel.base.json.Json;
+import org.carrel.feature.pools.web.MachineInfo;
+import org.carrel.feature.pools.web.PoolsInfo;
+import org.carrel.web.api.ProgressInfo;
+import org.carrel.web.api.SessionInfo;
+import org.carrel.feature.usage.UsageInfo;
 
 /// A portal for looking at the pages: the real files and the policy of production, with sample facts behind them.
 /// Events are sent when the test says so. `main` keeps it running for a person.

@@ -14,14 +14,14 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.carrel.api.TextFile;
+import org.carrel.base.file.TextFile;
 import org.carrel.auth.Account;
 import org.carrel.auth.UserDirectory;
 import org.carrel.auth.file.UserLines.Entry;
 import org.carrel.auth.file.UserLines.Fault;
 import org.carrel.domain.user.Owner;
-import org.carrel.port.Cadence;
-import org.carrel.port.FileUsers;
+import org.carrel.base.Cadence;
+import org.carrel.auth.identity.FileUsers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -17,7 +17,7 @@ import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.GroupMapping;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.Subject;
-import org.carrel.http.RequestHead;
+import org.carrel.base.http.RequestHead;
 
 /// The proxies of the settings. Their word counts by the address of the connection itself; what anybody else sends
 /// under

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.config.LdapSettings;
-import org.carrel.file.CaFile;
+import org.carrel.base.file.CaFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -44,7 +44,7 @@ import org.carrel.config.ProviderAddresses;
 import org.carrel.config.ProviderSettings;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.Subject;
-import org.carrel.outbound.OutboundHttp;
+import org.carrel.base.http.client.OutboundHttp;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -11,7 +11,7 @@ import java.net.URL;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import org.carrel.outbound.OutboundHttp;
+import org.carrel.base.http.client.OutboundHttp;
 
 /// Sends the SDK's requests through `OutboundHttp`, because the SDK's own client has no limits.
 record ProviderHttp(OutboundHttp http) implements HTTPRequestSender, ResourceRetriever {

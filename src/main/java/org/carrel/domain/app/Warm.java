@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
-import org.carrel.domain.pool.ExpectedUsers;
 
 /// Sessions that are started before anybody asks for them.
 /// @param minFree  wait for users, in the whole cluster, 0 to `max`

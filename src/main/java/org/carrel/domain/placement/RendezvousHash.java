@@ -11,13 +11,13 @@ import org.carrel.domain.machine.NodeName;
 /// The lot is an exponential variate, `-ln(u) / weight` with `u` the hash of subject and node (Thaler, Ravishankar
 /// 1998; with weights: Schindelhauer, Schomaker 2005). Reckoned in whole numbers, with log2 in place of ln, so that
 /// no two machines can round it differently.
-final class RendezvousHash {
+public final class RendezvousHash {
     private static final int FRACTION_BITS = 30;
     private static final long WEIGHT_MOST = 1L << 24;
 
     /// @param weight 1 to 2^24; more counts as that
-    record Entrant(NodeName node, long weight) {
-        Entrant {
+    public record Entrant(NodeName node, long weight) {
+        public Entrant {
             if (weight < 1)
                 throw new IllegalArgumentException("the weight of node " + node + " must be at least 1, not " + weight);
         }
@@ -31,7 +31,7 @@ final class RendezvousHash {
     private RendezvousHash() {}
 
     /// @param subject what is to be placed, as texts that together name it
-    static List<NodeName> order(List<String> subject, List<Entrant> entrants) {
+    public static List<NodeName> order(List<String> subject, List<Entrant> entrants) {
         long hashed = StableHash.hashed(subject);
         List<Lot> lots = new ArrayList<>(entrants.size());
         for (Entrant entrant : entrants) lots.add(new Lot(entrant.node(), lot(hashed, entrant)));

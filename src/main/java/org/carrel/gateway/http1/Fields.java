@@ -6,7 +6,7 @@ import static org.carrel.gateway.http1.BadMessageException.bad;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.http.Header;
+import org.carrel.base.http.Header;
 
 /// The field lines of one head, as positions in an array. Reused from head to head by one event loop.
 public final class Fields {

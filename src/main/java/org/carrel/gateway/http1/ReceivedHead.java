@@ -3,9 +3,9 @@ package org.carrel.gateway.http1;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.http.Header;
-import org.carrel.http.RequestHead;
-import org.carrel.http.RequestId;
+import org.carrel.base.http.Header;
+import org.carrel.base.http.RequestHead;
+import org.carrel.base.http.RequestId;
 
 /// A request head as text, for code that isn't on the way of every byte.
 public record ReceivedHead(

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.carrel.http.Header;
+import org.carrel.base.http.Header;
 
 /// Writes the head a workload gets: the same request with our fields away, identity made anew, and the prefix as its
 /// kind wants it. Made once for a client connection and session, used for many requests.

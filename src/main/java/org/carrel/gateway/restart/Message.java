@@ -11,17 +11,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.carrel.api.Json;
+import org.carrel.base.json.Json;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.Unnamed;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.gateway.websocket.FrameTracker;
-import org.carrel.http.Request.Proof;
-import org.carrel.port.AccessRequest.Traffic;
-import org.carrel.port.Identities;
-import org.carrel.port.Identities.Identity.Known;
+import org.carrel.base.http.Request.Proof;
+import org.carrel.session.access.AccessRequest.Traffic;
+import org.carrel.auth.identity.Identities;
+import org.carrel.auth.identity.Identities.Identity.Known;
 import org.jspecify.annotations.Nullable;
 
 /// What two Carrels say to each other when one takes the other's place. A packet each: a word, a space, JSON. Unknown

@@ -9,7 +9,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import java.time.Duration;
-import org.carrel.door.StreamBytes;
+import org.carrel.cluster.transport.StreamBytes;
 
 /// What the rest of the gateway needs to know of encrypted connections.
 public final class ListenerTls {

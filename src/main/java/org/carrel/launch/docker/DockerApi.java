@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.carrel.api.HttpExchange;
+import org.carrel.base.http.client.HttpExchange;
 import org.carrel.launch.EngineGate;
 
 /// Docker's Engine API, as much as sessions need: one connection for each request, since a local one costs nothing.

@@ -15,7 +15,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.user.Owner;
-import org.carrel.file.AtomicFile;
+import org.carrel.base.file.AtomicFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -29,9 +29,9 @@ import org.carrel.domain.home.StoredCopy.Content;
 import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
-import org.carrel.file.FileTimeouts;
+import org.carrel.base.file.FileTimeouts;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
-import org.carrel.port.StoredCopies;
+import org.carrel.launch.storage.StoredCopies;
 
 /// The directory that contains the homes. This class lists, labels and renames the directories in it, and never reads
 /// the users' files.

@@ -24,7 +24,7 @@ import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.user.Owner;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.carrel.launch.process.SystemAccounts.Account;
-import org.carrel.port.HomeFiles;
+import org.carrel.launch.storage.HomeFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

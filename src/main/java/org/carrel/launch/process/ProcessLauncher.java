@@ -23,11 +23,11 @@ import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
 import org.carrel.launch.PortRelay;
-import org.carrel.port.Accounts;
-import org.carrel.port.HomeFiles;
-import org.carrel.port.OsWatch;
-import org.carrel.port.ReplicaFiles;
-import org.carrel.port.StoredCopies;
+import org.carrel.auth.identity.Accounts;
+import org.carrel.launch.storage.HomeFiles;
+import org.carrel.launch.OsWatch;
+import org.carrel.launch.storage.ReplicaFiles;
+import org.carrel.launch.storage.StoredCopies;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.carrel.domain.home.SnapshotRetention;
 import org.carrel.domain.home.StoredCopy.Content;
 import org.carrel.domain.user.Owner;
-import org.carrel.file.AtomicFile;
+import org.carrel.base.file.AtomicFile;
 
 /// One user's replica and its snapshots. The directory belongs to root, so that the user's programs cannot replace
 /// its entries with links. Whatever is inside the entries is touched only with the user's rights.

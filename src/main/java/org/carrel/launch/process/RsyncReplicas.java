@@ -20,8 +20,8 @@ import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.home.StoredCopy.Content;
 import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.user.Owner;
-import org.carrel.file.AtomicFile;
-import org.carrel.port.ReplicaFiles;
+import org.carrel.base.file.AtomicFile;
+import org.carrel.launch.storage.ReplicaFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Visitor;
-import org.carrel.file.AtomicFile;
+import org.carrel.base.file.AtomicFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

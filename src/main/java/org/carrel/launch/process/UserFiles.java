@@ -3,9 +3,9 @@ package org.carrel.launch.process;
 import java.io.IOException;
 import java.util.List;
 import org.carrel.launch.LaunchException;
-import org.carrel.port.HomeFiles;
-import org.carrel.port.ReplicaFiles;
-import org.carrel.port.StoredCopies;
+import org.carrel.launch.storage.HomeFiles;
+import org.carrel.launch.storage.ReplicaFiles;
+import org.carrel.launch.storage.StoredCopies;
 
 /// Users' homes on this machine, and replicas of homes elsewhere: touched by this program (`LocalUserFiles`), or
 /// through

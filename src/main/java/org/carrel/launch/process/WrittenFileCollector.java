@@ -15,7 +15,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.carrel.launch.Launcher;
-import org.carrel.port.WrittenFiles;
+import org.carrel.session.WrittenFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -27,7 +27,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import org.carrel.api.Json;
+import org.carrel.base.json.Json;
 
 /// A provider of OpenID Connect that does as a test says, lies included.
 public final class ProviderDouble implements AutoCloseable {

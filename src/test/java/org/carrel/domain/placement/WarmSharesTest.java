@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.app.Warm;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.domain.pool.ExpectedUsers;
+import org.carrel.domain.app.ExpectedUsers;
 import org.carrel.domain.session.LoadedKeys;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner.Role;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.carrel.api.Json;
+import org.carrel.base.json.Json;
 import org.carrel.e2e.RawHttp;
 import org.carrel.e2e.SimpleHttp;
 import org.carrel.e2e.faults.Gateway.Refused;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.carrel.api.Json;
+import org.carrel.base.json.Json;
 import org.carrel.e2e.RunningCarrel;
 import org.carrel.e2e.SimpleHttp;
 

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.carrel.api.Json;
+import org.carrel.base.json.Json;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.session.SessionId;
 import org.carrel.gateway.restart.Message.Ask;
@@ -29,10 +29,10 @@ import org.carrel.gateway.restart.Message.Use;
 import org.carrel.gateway.restart.Message.Who;
 import org.carrel.gateway.restart.Message.Yours;
 import org.carrel.gateway.websocket.FrameTracker;
-import org.carrel.http.RequestHead;
-import org.carrel.port.AccessRequest.Traffic;
-import org.carrel.port.Identities;
-import org.carrel.port.Identities.Identity;
+import org.carrel.base.http.RequestHead;
+import org.carrel.session.access.AccessRequest.Traffic;
+import org.carrel.auth.identity.Identities;
+import org.carrel.auth.identity.Identities.Identity;
 import org.junit.jupiter.api.Test;
 
 class MessageTest {

@@ -8,17 +8,17 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
-import org.carrel.door.Calls;
-import org.carrel.door.Door;
-import org.carrel.door.DoorLimits;
-import org.carrel.door.WebDoor;
-import org.carrel.port.Admission;
-import org.carrel.port.DoorUrl;
-import org.carrel.port.Views;
-import org.carrel.trust.ClusterKey;
-import org.carrel.trust.ClusterName;
-import org.carrel.trust.Role;
-import org.carrel.trust.Trust;
+import org.carrel.cluster.transport.Calls;
+import org.carrel.cluster.transport.Door;
+import org.carrel.cluster.transport.DoorLimits;
+import org.carrel.cluster.transport.WebDoor;
+import org.carrel.session.access.Admission;
+import org.carrel.cluster.DoorUrl;
+import org.carrel.cluster.view.Views;
+import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.cluster.trust.ClusterName;
+import org.carrel.cluster.trust.Role;
+import org.carrel.cluster.trust.Trust;
 
 /// The door of another node, on this machine.
 record FarSide(Trust trust, Door door, WebDoor web) {

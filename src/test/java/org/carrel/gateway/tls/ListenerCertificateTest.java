@@ -11,7 +11,7 @@ import java.time.InstantSource;
 import org.carrel.support.Await;
 import org.carrel.support.PemFiles;
 import org.carrel.support.PemFiles.KeyType;
-import org.carrel.trust.ServerKey.UnusableException;
+import org.carrel.cluster.trust.ServerKey.UnusableException;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.stream.IntStream;
-import org.carrel.api.Json;
+import org.carrel.base.json.Json;
 import org.junit.jupiter.api.Test;
 
 class FrameTrackerTest {

@@ -24,7 +24,7 @@ import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
-import org.carrel.port.ReplicaFiles;
+import org.carrel.launch.storage.ReplicaFiles;
 import org.carrel.support.FakeUsers;
 import org.carrel.support.HungDisk;
 import org.carrel.support.Needs;

@@ -10,7 +10,7 @@ import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
-import org.carrel.file.FileTimeouts;
+import org.carrel.base.file.FileTimeouts;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

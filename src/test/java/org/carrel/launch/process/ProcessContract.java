@@ -30,7 +30,7 @@ import org.carrel.launch.Launcher;
 import org.carrel.launch.Launcher.Life;
 import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.LauncherContract;
-import org.carrel.port.HomeFiles;
+import org.carrel.launch.storage.HomeFiles;
 import org.carrel.support.Await;
 import org.junit.jupiter.api.Test;
 

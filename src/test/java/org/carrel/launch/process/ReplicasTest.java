@@ -24,7 +24,7 @@ import org.carrel.domain.home.Lineage;
 import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.UserId;
-import org.carrel.port.ReplicaFiles;
+import org.carrel.launch.storage.ReplicaFiles;
 import org.carrel.support.Needs;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -12,10 +12,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.carrel.domain.pool.SlotToken;
-import org.carrel.pool.inside.Load;
-import org.carrel.pool.inside.OwnershipFile;
-import org.carrel.pool.inside.OwnershipKeeper;
+import org.carrel.feature.pools.model.SlotToken;
+import org.carrel.feature.pools.inside.Load;
+import org.carrel.feature.pools.inside.OwnershipFile;
+import org.carrel.feature.pools.inside.OwnershipKeeper;
 
 /// A machine that is on: a real web server, and the agent that its user data starts.
 final class FakeMachine implements Load, AutoCloseable {

@@ -1,4 +1,0 @@
-package org.carrel.api;
-
-/// @param id what its pieces are asked for by
-public record BackupInfo(String id) {}

@@ -1,4 +1,0 @@
-package org.carrel.api;
-
-/// What a session's user says to an administrator who wants in.
-public record JoinAnswer(boolean yes) {}

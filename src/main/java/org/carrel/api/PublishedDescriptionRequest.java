@@ -1,4 +1,0 @@
-package org.carrel.api;
-
-/// `POST /api/v1/published/{app}/description`. An empty description removes the current one.
-public record PublishedDescriptionRequest(String description) {}

@@ -1,4 +1,0 @@
-package org.carrel.api;
-
-/// `POST /api/v1/published/{app}/trust`.
-public record PublishedTrustRequest(boolean trusted) {}

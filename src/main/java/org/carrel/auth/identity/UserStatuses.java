@@ -1,0 +1,66 @@
+package org.carrel.auth.identity;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.carrel.domain.access.UserStatus;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.UserId;
+
+/// The current status of users and their accounts, for `AccessPolicy`. No method blocks.
+/// @param byName        the status of the user who has this name now
+/// @param byNameVersion increases whenever a result of `byName` may have changed
+public record UserStatuses(Accounts accounts, Function<UserId, UserStatus> byName, LongSupplier byNameVersion)
+        implements UserStatus.Lookup {
+    /// For programs that know no users.
+    public static final UserStatuses NONE = new UserStatuses(Accounts.BY_NAME, _ -> new UserStatus.Unknown(), () -> 0);
+
+    @Override
+    public UserStatus of(UserId name, Optional<AccountId> account) {
+        return account.isEmpty() || isHeldBy(name, account.get()) ? byName.apply(name) : new UserStatus.FormerAccount();
+    }
+
+    /// The second case is a user whom this node has not received yet.
+    private boolean isHeldBy(UserId name, AccountId account) {
+        return accounts.owns(name, account) || accounts.idOf(name).equals(account) && !isGone(name, account);
+    }
+
+    /// Whether the account is known to have lost this name for good. False for an account that this node has not
+    /// received yet.
+    public boolean isGone(UserId name, AccountId account) {
+        return !accounts.owns(name, account)
+                && (accounts.isRemoved(account) || accounts.nameOf(account).isPresent());
+    }
+
+    public boolean isOwnerGone(Session session) {
+        return session.owner() instanceof UserId name
+                && session.account().filter(it -> isGone(name, it)).isPresent();
+    }
+
+    /// @return empty for owners that are not users, such as services and visitors
+    public Optional<AccountId> accountOf(Owner owner) {
+        return owner instanceof UserId name ? Optional.of(accounts.idOf(name)) : Optional.empty();
+    }
+
+    /// The real name of the user who has this user name now.
+    public Optional<String> realNameOf(Owner user) {
+        return accountOf(user).flatMap(accounts::realNameOf);
+    }
+
+    /// The real names that are known of these users, by user name.
+    public Map<String, String> realNamesOf(Stream<? extends Owner> users) {
+        Map<String, String> names = new TreeMap<>();
+        users.forEach(user -> realNameOf(user).ifPresent(name -> names.put(user.value(), name)));
+        return names;
+    }
+
+    /// Increases whenever a result may have changed.
+    public long version() {
+        return accounts.version() + byNameVersion.getAsLong();
+    }
+}

@@ -1,0 +1,40 @@
+package org.carrel.auth.registry;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Instant;
+import java.time.temporal.ChronoField;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.UUID;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Subject;
+import org.carrel.domain.user.UserId;
+
+/// Makes the IDs of new accounts.
+///
+/// An ID is computed from fields that nodes of earlier versions also keep, so an account has the same ID when it
+/// arrives through such a node. A user of an identity provider gets the same ID at every gateway, so two simultaneous
+/// first sign-ins create one account. Any other ID is unique because of the random digits in the creation time.
+public final class NewAccountIds {
+    private static final int NANOS_PER_MILLI = 1_000_000;
+    private static final int HASH_LENGTH = 16;
+
+    private NewAccountIds() {}
+
+    /// @param salt differs between nodes
+    static Instant creationTime(Instant now, int salt) {
+        return now.truncatedTo(ChronoUnit.MILLIS).plusNanos(1 + Math.floorMod(salt, NANOS_PER_MILLI - 1));
+    }
+
+    /// A creation time in whole milliseconds marks an account that an earlier version created, or that was imported
+    /// from a users file. Such an account has the derived ID.
+    public static AccountId of(UserId name, int generation, Instant since, Optional<Subject> subject) {
+        if (since.get(ChronoField.NANO_OF_SECOND) % NANOS_PER_MILLI == 0) return AccountId.derived(name, generation);
+        String origin = subject.map(it -> it.provider() + " " + it.id()).orElseGet(since::toString);
+        String hash = UUID.nameUUIDFromBytes((generation + " " + origin).getBytes(UTF_8))
+                .toString()
+                .replace("-", "");
+        return new AccountId(name + "~" + hash.substring(hash.length() - HASH_LENGTH));
+    }
+}

@@ -1,0 +1,36 @@
+package org.carrel.auth.registry;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.carrel.auth.SubjectLookup.Status;
+import org.carrel.domain.user.UserId;
+
+/// Decides whether a provider's ambiguous errors are about one user or about the provider.
+final class RefusalCounts {
+    /// After this many refusals in a row, the user must sign in again.
+    static final int MAX_REFUSALS = 3;
+
+    private final Map<UserId, Integer> counts = new HashMap<>();
+    /// The users whose first refusal came after the provider last confirmed any user.
+    private final Set<UserId> sinceLastSuccess = new HashSet<>();
+
+    /// @return `Refused` while it is too early to decide
+    synchronized Status interpret(UserId user, Status status) {
+        if (status instanceof Status.Active) {
+            counts.remove(user);
+            sinceLastSuccess.clear();
+        }
+        if (!(status instanceof Status.Refused(var why))) return status;
+        int count = counts.merge(user, 1, Integer::sum);
+        if (count == 1) sinceLastSuccess.add(user);
+        if (sinceLastSuccess.size() > 1) return new Status.Unreachable(why);
+        return count < MAX_REFUSALS ? status : new Status.SignInRequired(why);
+    }
+
+    synchronized void retain(Set<UserId> users) {
+        counts.keySet().retainAll(users);
+        sinceLastSuccess.retainAll(users);
+    }
+}

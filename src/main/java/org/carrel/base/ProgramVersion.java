@@ -1,0 +1,51 @@
+package org.carrel.base;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+
+/// A version of Carrel and the commit that it was built from. People are shown both, as `0.2.0 (1a2b3c4d)`; fields that
+/// programs read hold the number and the commit separately.
+/// @param commit abbreviated; null for a build without Git, and for a node that does not report its commit
+public record ProgramVersion(String number, @Nullable String commit) {
+    private static final int COMMIT_LENGTH = 8;
+    private static final ProgramVersion CURRENT = load();
+
+    /// The version of this program.
+    public static ProgramVersion current() {
+        return CURRENT;
+    }
+
+    /// The reverse of `toString()`.
+    public static ProgramVersion parse(String text) {
+        int open = text.indexOf(" (");
+        return open < 0 || !text.endsWith(")")
+                ? new ProgramVersion(text, null)
+                : new ProgramVersion(text.substring(0, open), text.substring(open + 2, text.length() - 1));
+    }
+
+    /// Maven writes the resource; see `pom.xml`. It is missing if the classes were compiled by another tool.
+    private static ProgramVersion load() {
+        Properties build = new Properties();
+        try (InputStream in = ProgramVersion.class.getResourceAsStream("/carrel-version.properties")) {
+            if (in != null) build.load(in);
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+        return of(build);
+    }
+
+    static ProgramVersion of(Properties build) {
+        String commit = build.getProperty("commit", "");
+        return new ProgramVersion(
+                build.getProperty("version", "development"),
+                commit.length() < COMMIT_LENGTH ? null : commit.substring(0, COMMIT_LENGTH));
+    }
+
+    @Override
+    public String toString() {
+        return commit == null ? number : number + " (" + commit + ")";
+    }
+}

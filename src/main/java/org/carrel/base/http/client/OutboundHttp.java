@@ -1,0 +1,101 @@
+package org.carrel.base.http.client;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.security.cert.CertPathBuilderException;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
+import org.carrel.base.file.CaFile;
+
+/// The HTTP client for identity providers and webhooks. A response must be complete within 10 seconds and may have up
+/// to 2 MiB. Redirects are not followed. Blocks: virtual threads only.
+public final class OutboundHttp {
+    private static final int MAX_BODY_BYTES = 2 << 20;
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d+){3}|\\[::1\\]");
+
+    private final Optional<Path> caFile;
+    private final Map<String, String> environment;
+
+    /// @param caFile the CA certificates to trust instead of the machine's
+    public OutboundHttp(Optional<Path> caFile) {
+        this(caFile, System.getenv());
+    }
+
+    OutboundHttp(Optional<Path> caFile, Map<String, String> environment) {
+        this.caFile = caFile;
+        this.environment = environment;
+    }
+
+    /// Requests are rare, so each has its own client. A new CA certificate therefore needs no restart.
+    /// @throws IOException with the server's name but not the path, which is a secret in a webhook's URL
+    public HttpResponse<String> send(HttpRequest request) throws IOException {
+        HttpClient.Builder builder =
+                HttpClient.newBuilder().connectTimeout(TIMEOUT).sslContext(CaFile.trusting(caFile));
+        Optional<WebProxy> proxy = proxyFor(request.uri());
+        proxy.ifPresent(it -> builder.proxy(ProxySelector.of(new InetSocketAddress(it.host(), it.port()))));
+        String server = request.uri().getScheme() + "://" + request.uri().getRawAuthority()
+                + proxy.map(it -> " (through the proxy " + it + ")").orElse("");
+        HttpClient client = builder.build();
+        try {
+            return client.sendAsync(
+                            authorized(request, proxy), BodyHandlers.limiting(BodyHandlers.ofString(), MAX_BODY_BYTES))
+                    .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException failed) {
+            throw new IOException(server + describe(failed), failed);
+        } catch (TimeoutException slow) {
+            throw new IOException(server + " did not respond within " + TIMEOUT.toSeconds() + " s", slow);
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException(server + ": the request was interrupted");
+        } finally {
+            client.shutdownNow();
+        }
+    }
+
+    /// @return empty to leave the choice to Java's own proxy properties
+    Optional<WebProxy> proxyFor(URI target) {
+        String host = target.getHost().toLowerCase(Locale.ROOT);
+        if (LOOPBACK.matcher(host).matches() || System.getProperty(target.getScheme() + ".proxyHost") != null)
+            return Optional.empty();
+        try {
+            return WebProxy.ofEnvironment(
+                    name -> Optional.ofNullable(environment.get(name)).filter(value -> !value.isBlank()),
+                    new ServerAddress.Web(target.getScheme().equals("https"), host, target.getPort()));
+        } catch (IllegalArgumentException _) {
+            // A SOCKS proxy that was set for other programs must not stop a sign-in that works without a proxy.
+            return Optional.empty();
+        }
+    }
+
+    /// For HTTPS, this needs the system property that `Main` sets.
+    private static HttpRequest authorized(HttpRequest request, Optional<WebProxy> proxy) {
+        return proxy.flatMap(WebProxy::authorization)
+                .map(value -> HttpRequest.newBuilder(request, (_, _) -> true)
+                        .header("Proxy-Authorization", value)
+                        .build())
+                .orElse(request);
+    }
+
+    private static String describe(ExecutionException failed) {
+        for (Throwable cause = failed; cause != null; cause = cause.getCause())
+            if (cause instanceof CertPathBuilderException)
+                return " has a certificate from an unknown certificate authority; add the CA certificate to this"
+                        + " machine's trust store, or set `ca-file` for an identity provider";
+        return " is not responding: " + failed.getCause();
+    }
+}

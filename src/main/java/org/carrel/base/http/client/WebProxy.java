@@ -1,0 +1,61 @@
+package org.carrel.base.http.client;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// An HTTP proxy that lets connections through (`CONNECT`, RFC 9110, 9.3.6).
+/// @param authorization for it, where its URL names a user
+public record WebProxy(String host, int port, Optional<String> authorization) {
+    private static final int USUAL_PORT = 3128;
+
+    /// @param url `http://[user:password@]host[:port]`, also without `http://`
+    public static WebProxy parse(String url) {
+        try {
+            URI uri = new URI(url.contains("://") ? url : "http://" + url);
+            if ("http".equalsIgnoreCase(uri.getScheme()) && uri.getHost() != null)
+                return new WebProxy(
+                        uri.getHost(),
+                        uri.getPort() < 0 ? USUAL_PORT : uri.getPort(),
+                        Optional.ofNullable(uri.getUserInfo())
+                                .map(user -> "Basic "
+                                        + Base64.getEncoder().encodeToString(user.getBytes(StandardCharsets.UTF_8))));
+        } catch (URISyntaxException malformed) {
+            // said below, without what may be a password
+        }
+        throw new IllegalArgumentException(
+                "The proxy address must have the form http://host:port. HTTPS proxies are not supported.");
+    }
+
+    /// As other programs find theirs: `https_proxy` or `http_proxy`, by what is asked for, else `all_proxy`; none for
+    /// hosts in `no_proxy`.
+    public static Optional<WebProxy> ofEnvironment(
+            Function<String, Optional<String>> variable, ServerAddress.Web target) {
+        Function<String, Optional<String>> either =
+                name -> variable.apply(name).or(() -> variable.apply(name.toUpperCase(Locale.ROOT)));
+        if (either.apply("no_proxy").filter(list -> isIn(list, target.host())).isPresent()) return Optional.empty();
+        // HTTP_PROXY in capitals may come from a request's header, where a web server runs this (httpoxy)
+        return (target.tls() ? either.apply("https_proxy") : variable.apply("http_proxy"))
+                .or(() -> either.apply("all_proxy"))
+                .map(WebProxy::parse);
+    }
+
+    private static boolean isIn(String list, String host) {
+        for (String entry : list.toLowerCase(Locale.ROOT).split(",")) {
+            String domain = entry.strip();
+            if (domain.startsWith(".")) domain = domain.substring(1);
+            if (domain.equals("*") || !domain.isEmpty() && (host.equals(domain) || host.endsWith("." + domain)))
+                return true;
+        }
+        return false;
+    }
+
+    @Override
+    public String toString() {
+        return host + ":" + port;
+    }
+}

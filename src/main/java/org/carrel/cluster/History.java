@@ -1,0 +1,66 @@
+package org.carrel.cluster;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.carrel.cluster.view.Views;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.session.HistoryQuery;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.SessionState.Ended;
+
+/// The sessions that have ended, as all machines remember them for a month. One whose disk was copied from another
+/// remembers that one's, too.
+public record History(Views views, Nodes nodes) {
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final int MAX_PAGES = 25;
+
+    /// @param sessions all ended, the newest end first
+    /// @param silent   machines that didn't tell: theirs are missing
+    public record Found(List<Session> sessions, Set<NodeName> silent) {}
+
+    public Found find(HistoryQuery query) throws InterruptedException {
+        Nodes.Heard<List<Session>> heard = nodes.all(views.current(), PATIENCE, node -> node.history(query));
+        Set<SessionId> told = new HashSet<>();
+        List<Session> sessions = heard.answers().values().stream()
+                .flatMap(List::stream)
+                .filter(past -> query.wants(past) && told.add(past.id()))
+                .sorted(Comparator.comparing(History::endOf).reversed())
+                .limit(query.most())
+                .toList();
+        return new Found(sessions, heard.silent());
+    }
+
+    /// Reads up to `MAX_PAGES` pages of the query, until `limit` sessions have passed the filter.
+    public Found search(HistoryQuery query, Predicate<Session> filter, int limit) throws InterruptedException {
+        Map<SessionId, Session> found = new LinkedHashMap<>();
+        Set<NodeName> silent = new HashSet<>();
+        Instant until = query.until();
+        for (int pages = 0; pages < MAX_PAGES && found.size() < limit; pages++) {
+            Found page = find(query.pageBefore(until));
+            page.sessions().stream().filter(filter).forEach(it -> found.put(it.id(), it));
+            silent.addAll(page.silent());
+            if (page.sessions().size() < HistoryQuery.MOST) break;
+            // Other sessions may have ended at the same instant as the last one.
+            Instant last = endOf(page.sessions().getLast());
+            until = last.plusNanos(1).equals(until) ? last : last.plusNanos(1);
+        }
+        return new Found(found.values().stream().limit(limit).toList(), silent);
+    }
+
+    public Optional<Session> find(SessionId id) throws InterruptedException {
+        return find(HistoryQuery.of(id)).sessions().stream().findFirst();
+    }
+
+    private static Instant endOf(Session past) {
+        return past.state() instanceof Ended(var _, var at) ? at : Instant.EPOCH;
+    }
+}

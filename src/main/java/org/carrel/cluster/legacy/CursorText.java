@@ -1,0 +1,22 @@
+package org.carrel.cluster.legacy;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.carrel.cluster.store.Cursor;
+
+/// A cursor as text, for calls in which an earlier version sends back an opaque value from the previous response.
+public final class CursorText {
+    private static final Pattern SHAPE = Pattern.compile("(.*):([0-9]{1,18})");
+
+    private CursorText() {}
+
+    public static String of(Cursor cursor) {
+        return cursor.run() + ":" + cursor.position();
+    }
+
+    /// Any other text means the start.
+    public static Cursor parse(String text) {
+        Matcher parts = SHAPE.matcher(text);
+        return parts.matches() ? new Cursor(parts.group(1), Long.parseLong(parts.group(2))) : Cursor.START;
+    }
+}

@@ -1,0 +1,79 @@
+package org.carrel.cluster.legacy;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.carrel.cluster.store.ReplicatedStore;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// All kinds of shared state that this node imports from the earlier versions and exchanges with them.
+public final class LegacyBridge implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(LegacyBridge.class);
+    private static final Duration RETRY = Duration.ofSeconds(2);
+
+    private final Path stateDirectory;
+    private final List<Path> files = new ArrayList<>();
+    private final List<LegacyCall<?, ?>> calls = new ArrayList<>();
+    private @Nullable Thread retrying;
+
+    public LegacyBridge(Path stateDirectory) {
+        this.stateDirectory = stateDirectory;
+    }
+
+    /// Imports the state's files. Add users before anything that belongs to users.
+    public void add(LegacyState state) throws IOException {
+        state.importFiles(stateDirectory);
+        files.addAll(state.files());
+        calls.addAll(state.calls());
+    }
+
+    /// Moves the imported files away, and keeps the earlier versions from starting. Call this when the upgrade can no
+    /// longer fail, before the first user is served. If the disk is full, it is retried in the background.
+    public void retireFiles(ReplicatedStore store) {
+        if (tryToRetire(store)) return;
+        log.error("could not finish converting the state directory to the new format (Carrel will"
+                + " retry) next=\"free up disk space, and do not go back to an earlier version\"");
+        retrying = Thread.ofVirtual().name("retire-legacy-files").start(() -> {
+            try {
+                do Thread.sleep(RETRY);
+                while (!tryToRetire(store));
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    private boolean tryToRetire(ReplicatedStore store) {
+        try {
+            if (!store.save()) return false;
+            RetiredFiles.retire(stateDirectory, files);
+            return true;
+        } catch (IOException failed) {
+            log.debug("could not move the files left by an earlier version of Carrel", failed);
+            return false;
+        }
+    }
+
+    /// Whether a Carrel of this version, as `--version` prints it, would be unable to read the state directory.
+    public static boolean predatesStore(String version) {
+        return version.matches("0\\.[12]\\..*");
+    }
+
+    @Override
+    public void close() {
+        if (retrying != null) retrying.interrupt();
+    }
+
+    public List<LegacyCall<?, ?>> calls() {
+        return List.copyOf(calls);
+    }
+
+    public Optional<LegacyCall<?, ?>> call(String path) {
+        return calls.stream().filter(call -> call.path().equals(path)).findFirst();
+    }
+}

@@ -1,0 +1,28 @@
+package org.carrel.cluster.legacy;
+
+import java.time.Duration;
+import org.carrel.cluster.store.Cursor;
+
+/// The request by which format 2 asks for the changes after a position.
+public record LegacyCursor(String run, long position, long waitMillis) {
+    static final LegacyCursor START = new LegacyCursor("", 0, 0);
+
+    private static final long MAX_WAIT_MILLIS = 30_000;
+
+    public LegacyCursor {
+        LegacyFields.require(run, "run");
+    }
+
+    /// @param mayWait false if the node must answer at once, even without changes
+    static LegacyCursor after(String run, long position, boolean mayWait) {
+        return new LegacyCursor(run, position, mayWait ? MAX_WAIT_MILLIS : 0);
+    }
+
+    Cursor cursor() {
+        return new Cursor(run, position);
+    }
+
+    Duration timeout() {
+        return Duration.ofMillis(Math.clamp(waitMillis, 0, MAX_WAIT_MILLIS));
+    }
+}

@@ -1,0 +1,75 @@
+package org.carrel.cluster.legacy;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.carrel.domain.node.Metadata;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The earlier versions keep quota grants and pool overrides in the metadata of the node that was asked, and spread it
+/// by gossip. This class reconciles that metadata with the store at regular intervals.
+///
+/// At the start, it imports this node's own metadata. It reads other nodes' metadata, and adds to its own, only while
+/// there are nodes of an earlier version. It runs only on gateways.
+public final class LegacyMetadata implements AutoCloseable {
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Logger log = LoggerFactory.getLogger(LegacyMetadata.class);
+
+    private final Thread thread;
+
+    /// One kind of entry in the metadata.
+    public interface Part {
+        /// @param others the metadata of the other gateways; empty unless the cluster is mixed
+        /// @param mixed  whether there are nodes of an earlier version
+        void reconcile(Map<OtherNode, Metadata> others, boolean mixed) throws IOException, InterruptedException;
+    }
+
+    public LegacyMetadata(List<Part> parts, Views views, BooleanSupplier hasLegacyPeers) {
+        reconcile(parts, Map.of(), false);
+        thread = Thread.ofVirtual().name("legacy-metadata").start(() -> {
+            try {
+                while (true) {
+                    Thread.sleep(INTERVAL);
+                    boolean mixed = hasLegacyPeers.getAsBoolean();
+                    reconcile(parts, mixed ? ofOtherGateways(views.current()) : Map.of(), mixed);
+                }
+            } catch (InterruptedException closing) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    static Map<OtherNode, Metadata> ofOtherGateways(View view) {
+        Map<OtherNode, Metadata> found = new HashMap<>();
+        for (OtherNode node : view.others().values())
+            node.hint()
+                    .filter(hint -> hint.roles().contains("gateway"))
+                    .ifPresent(hint -> found.put(node, hint.facts().metadata()));
+        return found;
+    }
+
+    /// A failure, such as full metadata or an unreachable node, is retried at the next interval.
+    private static void reconcile(List<Part> parts, Map<OtherNode, Metadata> others, boolean mixed) {
+        for (Part part : parts)
+            try {
+                part.reconcile(others, mixed);
+            } catch (IOException | IllegalArgumentException failed) {
+                log.debug("could not update the metadata for nodes that run an earlier version of Carrel", failed);
+            } catch (InterruptedException closing) {
+                Thread.currentThread().interrupt();
+                return;
+            }
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,155 @@
+package org.carrel.cluster.legacy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.carrel.base.json.Json;
+import org.carrel.auth.registry.UserRegister;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.RegisteredUser;
+import org.carrel.base.file.StateFile;
+import org.carrel.cluster.store.Batch;
+import org.carrel.cluster.store.ReplicatedMap;
+import org.carrel.cluster.store.ReplicatedStore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The user registry of format 2: one line of JSON for each change, and the call `/v1/users`.
+public final class LegacyUsers implements LegacyState, LegacyCall<LegacyCursor, LegacyUsers.Response> {
+    public static final String PATH = "/v1/users";
+
+    private static final Logger log = LoggerFactory.getLogger(LegacyUsers.class);
+    private static final Path FILE = Path.of("auth", "register");
+    private static final int MAX_PER_RESPONSE = 500;
+
+    private final ReplicatedStore store;
+    private final UserRegister register;
+    private final ReplicatedMap<RegisteredUser> users;
+
+    public record Response(String nodeId, String run, long position, List<LegacyUser> users) {
+        public Response {
+            LegacyFields.require(nodeId, "nodeId");
+            LegacyFields.require(run, "run");
+            LegacyFields.require(users, "users");
+        }
+    }
+
+    public LegacyUsers(ReplicatedStore store, UserRegister register) {
+        this.store = store;
+        this.register = register;
+        this.users = register.records();
+    }
+
+    @Override
+    public List<Path> files() {
+        return List.of(FILE);
+    }
+
+    @Override
+    public void importFiles(Path stateDirectory) throws IOException {
+        Path file = stateDirectory.resolve(FILE);
+        if (!Files.isRegularFile(file)) return;
+        String text = new String(StateFile.read(file), UTF_8);
+        Map<AccountId, LegacyUser> lastLines = new LinkedHashMap<>();
+        List<String> lines =
+                text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
+        for (int i = 0; i < lines.size(); i++)
+            try {
+                LegacyUser user = Json.readAnswer(lines.get(i).getBytes(UTF_8), LegacyUser.class);
+                lastLines.put(user.id(), user);
+            } catch (IOException | IllegalArgumentException _) {
+                log.error("skipped a damaged user record file={} line={}", file, i + 1);
+            }
+        merge(List.copyOf(lastLines.values()), new HashMap<>());
+    }
+
+    @Override
+    public List<LegacyCall<?, ?>> calls() {
+        return List.of(this);
+    }
+
+    @Override
+    public String path() {
+        return PATH;
+    }
+
+    @Override
+    public boolean isNeededToServe() {
+        return true;
+    }
+
+    /// Format 2 has one record for each name, so only the account that has the name is sent.
+    @Override
+    public Response answer(Caller caller, LegacyCursor question) throws InterruptedException {
+        store.acknowledge(caller.node(), List.of(users), question.cursor());
+        Batch<ReplicatedStore.Key> batch =
+                store.changedKeys(List.of(users), question.cursor(), MAX_PER_RESPONSE, question.timeout());
+        List<LegacyUser> changed = batch.changes().stream()
+                .flatMap(key -> register.historyOf(new AccountId(key.key()).firstName()).holder().stream())
+                .map(user -> LegacyUser.of(caller.isGateway() ? user : user.withoutSecrets()))
+                .toList();
+        return new Response(
+                caller.me().value(), batch.next().run(), batch.next().position(), changed);
+    }
+
+    @Override
+    public Optional<Poll<LegacyCursor, Response>> poll() {
+        return Optional.of(new Poll<>() {
+            private final Map<AccountId, LegacyUser> previous = new HashMap<>();
+            private LegacyCursor next = LegacyCursor.START;
+
+            @Override
+            public LegacyCursor nextQuestion() {
+                return next;
+            }
+
+            @Override
+            public boolean receive(Response response) {
+                merge(response.users(), previous);
+                next = LegacyCursor.after(
+                        response.run(), response.position(), response.users().isEmpty());
+                return !response.users().isEmpty();
+            }
+        });
+    }
+
+    /// @param previous what the sender said before; it is updated
+    private void merge(List<LegacyUser> received, Map<AccountId, LegacyUser> previous) {
+        Map<String, RegisteredUser> changed = new LinkedHashMap<>();
+        synchronized (users) {
+            for (LegacyUser user : received)
+                try {
+                    AccountId id = user.id();
+                    changed.put(id.value(), user.applyTo(users.get(id.value()), previous.getOrDefault(id, user)));
+                    previous.put(id, user);
+                } catch (IllegalArgumentException invalid) {
+                    log.warn(
+                            "ignored an invalid user record written by an earlier version of Carrel cause=\"{}\"",
+                            invalid.getMessage());
+                }
+            users.merge(changed);
+            users.merge(replacedAccounts(changed));
+        }
+    }
+
+    /// Format 2 does not keep the record of a removed user once the name has been given to somebody new.
+    private Map<String, RegisteredUser> replacedAccounts(Map<String, RegisteredUser> received) {
+        Map<String, RegisteredUser> removed = new HashMap<>();
+        for (RegisteredUser user : received.values())
+            for (RegisteredUser earlier : register.historyOf(user.user()).accounts())
+                if (earlier.generation() < user.generation()
+                        && (user.id().derivedGeneration().isPresent()
+                                || earlier.id().derivedGeneration().isPresent()))
+                    removed.put(
+                            earlier.id().value(),
+                            earlier.with(earlier.administered().remove()));
+        return removed;
+    }
+}

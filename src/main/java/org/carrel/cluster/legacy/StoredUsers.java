@@ -1,0 +1,39 @@
+package org.carrel.cluster.legacy;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import org.carrel.auth.registry.UserRegister;
+import org.carrel.domain.user.RegisteredUser;
+import org.carrel.auth.identity.Accounts;
+import org.carrel.cluster.store.DirectoryDisk;
+import org.carrel.cluster.store.ReadOnlyDisk;
+import org.carrel.cluster.store.ReplicatedStore;
+
+/// Reads the user registry of a state directory in any format. Nothing is written, so Carrel may be running.
+public final class StoredUsers {
+    private StoredUsers() {}
+
+    public static List<RegisteredUser> read(Path stateDirectory, Path storeDirectory) throws IOException {
+        InstantSource clock = InstantSource.system();
+        try (ReplicatedStore store = open(storeDirectory, clock)) {
+            UserRegister register = new UserRegister(store, clock);
+            new LegacyUsers(store, register).importFiles(stateDirectory);
+            return register.list();
+        }
+    }
+
+    /// The accounts in the store, without those that are only in the files of an earlier version.
+    public static Accounts accounts(Path storeDirectory) throws IOException {
+        InstantSource clock = InstantSource.system();
+        try (ReplicatedStore store = open(storeDirectory, clock)) {
+            return new UserRegister(store, clock);
+        }
+    }
+
+    private static ReplicatedStore open(Path directory, InstantSource clock) throws IOException {
+        return new ReplicatedStore(new ReadOnlyDisk(new DirectoryDisk(directory)), clock, "reader", Duration.ZERO);
+    }
+}

@@ -1,0 +1,124 @@
+package org.carrel.cluster.rpc;
+
+import java.io.IOException;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import org.carrel.domain.machine.NodeId;
+import org.carrel.cluster.transport.ErrorResponse;
+import org.carrel.cluster.transport.OtherRole;
+import org.carrel.cluster.transport.PeerCalls;
+import org.carrel.cluster.Peers;
+import org.carrel.cluster.store.Change;
+import org.carrel.cluster.store.Cursor;
+import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.cluster.trust.Role;
+
+/// Follows the replicated store of every other node, with one long poll for each. A node only ever asks, so it knows
+/// from the peer's certificate who sent each record.
+public final class StoreReplication implements AutoCloseable {
+    /// how long a peer may hold a request while it has no changes
+    static final Duration MAX_WAIT = Words.NEWS_PATIENCE;
+
+    private static final Duration TIMEOUT = MAX_WAIT.plusSeconds(5);
+    private static final Duration LEGACY_RETRY = Duration.ofSeconds(1);
+
+    private final NodeId me;
+    private final PeerCalls calls;
+    private final ReplicatedStore store;
+    private final Set<SocketAddress> legacyPeers = ConcurrentHashMap.newKeySet();
+    private final EachDoor peers;
+
+    record Request(Cursor after, long waitMillis) {
+        Request {
+            Wire.must(after, "after");
+        }
+    }
+
+    record Response(String nodeId, Cursor next, List<Change> changes) {
+        Response {
+            Wire.must(nodeId, "nodeId");
+            Wire.must(next, "next");
+            Wire.must(changes, "changes");
+        }
+    }
+
+    public StoreReplication(
+            NodeId me, ScheduledExecutorService lookout, Peers peers, PeerCalls calls, ReplicatedStore store) {
+        this.me = me;
+        this.calls = calls;
+        this.store = store;
+        this.peers = new EachDoor(
+                "shared records", lookout, peers, calls.reachability(), Follower::new, legacyPeers::remove);
+    }
+
+    /// The peers whose version has no replicated store.
+    public List<SocketAddress> legacyPeers() {
+        return List.copyOf(legacyPeers);
+    }
+
+    /// Waits until every known peer has sent all its records or has failed to respond.
+    /// @param deadline as `System.nanoTime`
+    public void awaitCaughtUp(long deadline) throws InterruptedException {
+        peers.awaitAsked(deadline);
+    }
+
+    private final class Follower implements EachDoor.Talk {
+        private final SocketAddress peer;
+        private Cursor cursor = Cursor.START;
+        private boolean fromGateway;
+
+        Follower(SocketAddress peer) {
+            this.peer = peer;
+        }
+
+        @Override
+        public boolean next() throws IOException, InterruptedException {
+            if (legacyPeers.contains(peer)) Thread.sleep(LEGACY_RETRY);
+            try {
+                return poll();
+            } catch (ErrorResponse error) {
+                if (!error.isUnknownCall()) throw error;
+                legacyPeers.add(peer);
+                return true;
+            }
+        }
+
+        /// After a response with changes, the next request follows at once, because it acknowledges them.
+        private boolean poll() throws IOException, InterruptedException {
+            Duration wait = cursor.equals(Cursor.START) ? Duration.ZERO : MAX_WAIT;
+            while (true) {
+                Request request = new Request(cursor, wait.toMillis());
+                Response response;
+                boolean gateway = true;
+                try {
+                    response = ask(Role.GATEWAY, request);
+                } catch (OtherRole _) {
+                    gateway = false;
+                    response = ask(Role.AGENT, request);
+                }
+                legacyPeers.remove(peer);
+                if (new NodeId(response.nodeId()).equals(me)) return false;
+                store.receive(response.changes(), gateway);
+                // If the peer has just become a gateway, some of its earlier records were ignored.
+                boolean promoted = gateway && !fromGateway && !cursor.equals(Cursor.START);
+                fromGateway = gateway;
+                cursor = promoted ? Cursor.START : response.next();
+                if (response.changes().isEmpty()) return true;
+                wait = Duration.ZERO;
+            }
+        }
+
+        private Response ask(Role role, Request request) throws IOException, InterruptedException {
+            return calls.call(peer, NodeCalls.STORE.path(), Set.of(role), request, Response.class, TIMEOUT);
+        }
+    }
+
+    @Override
+    public void close() {
+        peers.close();
+    }
+}

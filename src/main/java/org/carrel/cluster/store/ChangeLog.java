@@ -1,0 +1,89 @@
+package org.carrel.cluster.store;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.carrel.domain.machine.NodeId;
+
+/// The order in which this node's records last changed, and how far each follower has read. The log has one entry
+/// for each record. It exists only in memory, and is rebuilt from the records at each start.
+final class ChangeLog {
+    private final TreeMap<Long, Entry> byPosition = new TreeMap<>();
+    private final Map<Entry, Long> positions = new HashMap<>();
+    private final Map<String, Long> lastOfType = new HashMap<>();
+    private final Map<NodeId, Follower> followers = new HashMap<>();
+    private long last;
+
+    record Entry(String type, String key) {}
+
+    /// @param position of the last entry that was looked at
+    record Page(long position, List<Entry> entries) {}
+
+    private record Follower(Set<String> types, long position) {}
+
+    synchronized void changed(String type, String key) {
+        remove(type, key);
+        Entry entry = new Entry(type, key);
+        last++;
+        byPosition.put(last, entry);
+        positions.put(entry, last);
+        lastOfType.put(type, last);
+        notifyAll();
+    }
+
+    synchronized void remove(String type, String key) {
+        Long position = positions.remove(new Entry(type, key));
+        if (position != null) byPosition.remove(position);
+    }
+
+    /// Waits up to `timeout` if no record of these types has changed after the position.
+    synchronized Page after(long position, Set<String> types, int maxEntries, Duration timeout)
+            throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        for (long left = timeout.toNanos(); left > 0 && lastOf(types) <= position; left = deadline - System.nanoTime())
+            TimeUnit.NANOSECONDS.timedWait(this, left);
+        List<Entry> entries = new ArrayList<>();
+        for (Map.Entry<Long, Entry> each : byPosition.tailMap(position, false).entrySet()) {
+            if (types.contains(each.getValue().type())) entries.add(each.getValue());
+            if (entries.size() == maxEntries) return new Page(each.getKey(), entries);
+        }
+        return new Page(last, entries);
+    }
+
+    private long lastOf(Set<String> types) {
+        return types.stream()
+                .mapToLong(type -> lastOfType.getOrDefault(type, 0L))
+                .max()
+                .orElse(0);
+    }
+
+    /// A follower that asks for the changes after a position has merged everything up to that position.
+    synchronized void acknowledge(NodeId node, Set<String> types, long position) {
+        followers.put(node, new Follower(types, position));
+        notifyAll();
+    }
+
+    /// Waits until every follower of this type has acknowledged its last change. A follower that misses the timeout
+    /// is not waited for again until its next request, so a failed node delays only one change.
+    synchronized void awaitFollowers(String type, Duration timeout) throws InterruptedException {
+        long position = lastOf(Set.of(type));
+        long deadline = System.nanoTime() + timeout.toNanos();
+        for (long left = timeout.toNanos();
+                left > 0 && !behind(type, position).isEmpty();
+                left = deadline - System.nanoTime()) TimeUnit.NANOSECONDS.timedWait(this, left);
+        behind(type, position).forEach(followers::remove);
+    }
+
+    private List<NodeId> behind(String type, long position) {
+        return followers.entrySet().stream()
+                .filter(each -> each.getValue().types().contains(type)
+                        && each.getValue().position() < position)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+}

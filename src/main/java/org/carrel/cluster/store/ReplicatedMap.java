@@ -1,0 +1,231 @@
+package org.carrel.cluster.store;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import org.carrel.base.json.Json;
+import org.carrel.base.Troubles.Trouble;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// All records of one type, by key. Reading never blocks. Writing waits for the disk, but not for other nodes.
+///
+/// Every change is merged into the existing record, so a record never goes back to an earlier state. A record cannot
+/// be deleted, because another node would send it again. Mark it as deleted in a way that wins the merge.
+public final class ReplicatedMap<V> {
+    private static final Logger log = LoggerFactory.getLogger(ReplicatedMap.class);
+
+    private final ReplicatedStore store;
+    private final RecordType<V> type;
+    private final RecordFile<V> file;
+    private final Map<String, V> records = new ConcurrentHashMap<>();
+    private final List<BiConsumer<String, V>> listeners = new CopyOnWriteArrayList<>();
+    private volatile long version;
+
+    ReplicatedMap(ReplicatedStore store, RecordType<V> type, RecordFile<V> file) throws IOException {
+        this.store = store;
+        this.type = type;
+        this.file = file;
+        Map<String, V> stored = file.read();
+        stored.values().removeIf(this::isExpired);
+        publish(stored);
+    }
+
+    public Optional<V> get(String key) {
+        return Optional.ofNullable(records.get(key));
+    }
+
+    /// A read-only view that follows later changes. It may still contain records that have expired.
+    public Map<String, V> all() {
+        return Collections.unmodifiableMap(records);
+    }
+
+    /// Increases after every change, and after the listeners have seen it.
+    public long version() {
+        return version;
+    }
+
+    /// Identifies this run of this node in the fields of `domain.replication`.
+    public String writer() {
+        return store.run();
+    }
+
+    /// @param listener receives every existing record now, and later every changed record, local or not. It runs
+    ///                 under this map's lock, so it must be quick and must not change this map.
+    public synchronized void subscribe(BiConsumer<String, V> listener) {
+        records.forEach(listener);
+        listeners.add(listener);
+    }
+
+    /// Changes a record, but only if the change can be saved. Use this method to create things and to grant rights.
+    /// @param change receives the current record; no other change of this map happens in between
+    /// @return the record after the change
+    /// @throws IOException if nothing was changed: the disk is full, or the store refused ([WriteRefused])
+    public synchronized V update(String key, Function<Optional<V>, V> change) throws IOException {
+        V next = prepare(key, change);
+        if (!next.equals(records.get(key))) {
+            file.append(Map.of(key, next));
+            publish(Map.of(key, next));
+            compactIfDue();
+        }
+        return next;
+    }
+
+    /// Changes a record even if the disk is full. Use this method to take rights away. The change takes effect, is
+    /// sent to the other nodes, and is saved as soon as the disk has room.
+    public synchronized V enforce(String key, Function<Optional<V>, V> change) throws WriteRefused {
+        V next = prepare(key, change);
+        if (!next.equals(records.get(key))) publishAndSave(Map.of(key, next));
+        return next;
+    }
+
+    private V prepare(String key, Function<Optional<V>, V> change) throws WriteRefused {
+        if (!type.writers().mayWriteLocally(store.isGateway()))
+            throw new WriteRefused("only a gateway can change " + type.name()
+                    + ", and this node is not a gateway; repeat the request on a gateway");
+        Optional<V> known = get(key);
+        if (known.isEmpty() && !hasRoom(type.maxRecords()))
+            throw new WriteRefused("the cluster has reached its limit of " + type.maxRecords() + " " + type.name());
+        V changed = change.apply(known);
+        if (!type.isValid().test(key, changed)) throw new IllegalArgumentException("invalid record in " + type.name());
+        return known.map(it -> type.merge().apply(it, changed)).orElse(changed);
+    }
+
+    /// Merges records that were written elsewhere, such as by an earlier version. The caller must have checked that
+    /// the source may write them. Like [#enforce], this takes effect even if the disk is full.
+    public synchronized void merge(Map<String, V> received) {
+        Map<String, V> changed = new LinkedHashMap<>();
+        received.forEach((key, value) -> {
+            V known = records.get(key);
+            if (value.equals(known) || isExpired(value)) return;
+            if (!type.isValid().test(key, value)) log.warn("ignored an invalid record type={}", type.name());
+            // Each side of a partition may fill the map, and the sides must still converge.
+            else if (known == null && !hasRoom(2 * type.maxRecords() - changed.size()))
+                log.error("ignored a record because the store is full type={}", type.name());
+            else changed.put(key, known == null ? value : type.merge().apply(known, value));
+        });
+        changed.entrySet().removeIf(each -> each.getValue().equals(records.get(each.getKey())));
+        if (!changed.isEmpty()) publishAndSave(changed);
+    }
+
+    /// Drops records from this node only. Other nodes may send them again, so this suits records that another record
+    /// has made irrelevant.
+    public synchronized void forget(BiPredicate<String, V> irrelevant) {
+        records.forEach((key, value) -> {
+            if (!irrelevant.test(key, value)) return;
+            records.remove(key);
+            store.log().remove(type.name(), key);
+        });
+    }
+
+    /// Waits until the nodes that follow this one have merged this map's changes, so that a user's next request can
+    /// go to any node. This takes a few milliseconds, or up to a second if a node has just failed.
+    /// An interrupt ends the wait early, and stays set.
+    public void awaitReplication() {
+        try {
+            store.awaitReplication(type.name());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private boolean hasRoom(int limit) {
+        if (records.size() >= limit) forget((_, value) -> isExpired(value));
+        return records.size() < limit;
+    }
+
+    private boolean isExpired(V value) {
+        Instant end = type.keepUntil().apply(value);
+        return !store.now().isBefore(end);
+    }
+
+    private void publish(Map<String, V> changed) {
+        changed.forEach((key, value) -> {
+            records.put(key, value);
+            listeners.forEach(listener -> listener.accept(key, value));
+            store.log().changed(type.name(), key);
+        });
+        version++;
+    }
+
+    private void publishAndSave(Map<String, V> changed) {
+        publish(changed);
+        try {
+            file.append(changed);
+            compactIfDue();
+        } catch (IOException failed) {
+            file.markUnsaved(failed);
+            store.saveLater();
+        }
+    }
+
+    private void compactIfDue() {
+        if (file.isMostlyObsolete(records.size())) compact();
+    }
+
+    /// Rewrites the file without the earlier states of the records, for example to erase a secret that was removed.
+    /// @return whether that succeeded
+    public synchronized boolean compact() {
+        if (file.isEmpty()) return true;
+        forget((_, value) -> isExpired(value));
+        try {
+            file.rewrite(records);
+            return true;
+        } catch (IOException failed) {
+            log.debug("could not compact one of the store's files type={}", type.name(), failed);
+            return false;
+        }
+    }
+
+    /// @return whether every record is on disk now
+    synchronized boolean save() {
+        try {
+            if (!file.isSaved()) file.rewrite(records);
+        } catch (IOException failed) {
+            file.markUnsaved(failed);
+        }
+        return file.isSaved();
+    }
+
+    RecordType<V> type() {
+        return type;
+    }
+
+    List<Trouble> problems() {
+        return file.problems();
+    }
+
+    Optional<Change> toSend(String key, boolean toGateway) {
+        return get(key).filter(value -> !isExpired(value))
+                .map(value -> toGateway ? value : type.forAgents().apply(value))
+                .map(value -> new Change(type.name(), key, Json.tree(value)));
+    }
+
+    void receive(List<Change> changes) {
+        Map<String, V> received = new LinkedHashMap<>();
+        for (Change change : changes)
+            try {
+                received.merge(change.key(), Json.readAnswer(change.value(), type.json()), type.merge());
+            } catch (IOException _) {
+                // The parser's message is left out because it may quote a secret.
+                log.warn("ignored an unreadable record from another node type={}", type.name());
+            }
+        if (type.prunes()) received.forEach(this::resendIfSenderIsBehind);
+        merge(received);
+    }
+
+    private synchronized void resendIfSenderIsBehind(String key, V received) {
+        V known = records.get(key);
+        if (known != null && !type.merge().apply(received, known).equals(received))
+            store.log().changed(type.name(), key);
+    }
+}

@@ -1,0 +1,201 @@
+package org.carrel.cluster.store;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.carrel.base.json.Json;
+import org.carrel.domain.machine.NodeId;
+import org.carrel.base.Troubles;
+import org.jspecify.annotations.Nullable;
+
+/// The records that all nodes of a cluster share. Every node keeps all records that it may read, in memory and on its
+/// own disk, and follows the changes of every other node. A node passes on what it has received, so a node that was
+/// off can catch up from any other. There is no leader and no quorum: both sides of a partition keep working, and each
+/// type's merge function settles their conflicts afterwards.
+///
+/// Open all maps before the first call of [#receive].
+public final class ReplicatedStore implements Troubles, AutoCloseable {
+    public static final Duration REPLICATION_TIMEOUT = Duration.ofSeconds(1);
+
+    private static final int MAX_BATCH_RECORDS = 500;
+    /// well below the limit for a response between nodes
+    private static final int MAX_BATCH_BYTES = 4 << 20;
+    private static final Duration SAVE_RETRY = Duration.ofSeconds(2);
+
+    private final Disk disk;
+    private final InstantSource clock;
+    private final String run;
+    private final Duration replicationTimeout;
+    private final ChangeLog log = new ChangeLog();
+    private final Map<String, ReplicatedMap<?>> maps = new ConcurrentSkipListMap<>();
+    private volatile BooleanSupplier isGateway = () -> true;
+    private volatile boolean receiving;
+    private @Nullable Thread saver;
+    private boolean closed;
+
+    /// @param run must be different for every start of every node
+    public ReplicatedStore(Disk disk, InstantSource clock, String run, Duration replicationTimeout) {
+        this.disk = disk;
+        this.clock = clock;
+        this.run = run;
+        this.replicationTimeout = replicationTimeout;
+    }
+
+    /// @param directory is created at the first change
+    public static ReplicatedStore open(Path directory, InstantSource clock) {
+        String run = HexFormat.of().toHexDigits(new SecureRandom().nextLong());
+        return new ReplicatedStore(new DirectoryDisk(directory), clock, run, REPLICATION_TIMEOUT);
+    }
+
+    /// Reads the records of this type from disk. Each type can be opened once.
+    public <V> ReplicatedMap<V> map(RecordType<V> type) throws IOException {
+        if (receiving) throw new IllegalStateException(type.name() + " must be opened before replication starts");
+        if (maps.containsKey(type.name())) throw new IllegalStateException(type.name() + " is already open");
+        ReplicatedMap<V> map = new ReplicatedMap<>(this, type, new RecordFile<>(disk, type));
+        maps.put(type.name(), map);
+        return map;
+    }
+
+    /// A node that is not part of a cluster may write everything.
+    public void joinCluster(BooleanSupplier thisNodeIsGateway) {
+        isGateway = thisNodeIsGateway;
+    }
+
+    /// Answers a follower with the changes that it may read. Waits up to `timeout` if there are none.
+    public Batch<Change> changesFor(NodeId follower, boolean gateway, Cursor after, Duration timeout)
+            throws InterruptedException {
+        Set<String> readable = maps.values().stream()
+                .map(ReplicatedMap::type)
+                .filter(type -> type.readers().includes(gateway))
+                .map(RecordType::name)
+                .collect(Collectors.toSet());
+        // An agent that becomes a gateway must start again, because it lacks the secrets.
+        String issuer = gateway ? run : run + "-agent";
+        long position = after.run().equals(issuer) ? after.position() : 0;
+        log.acknowledge(follower, readable, position);
+        ChangeLog.Page page = log.after(position, readable, MAX_BATCH_RECORDS, timeout);
+        List<Change> changes = toSend(page, gateway);
+        while (changes.size() > 1 && Json.bytes(changes).length > MAX_BATCH_BYTES) {
+            page = log.after(position, readable, changes.size() / 2, Duration.ZERO);
+            changes = toSend(page, gateway);
+        }
+        return new Batch<>(new Cursor(issuer, page.position()), changes);
+    }
+
+    private List<Change> toSend(ChangeLog.Page page, boolean gateway) {
+        return page.entries().stream()
+                .flatMap(entry -> Objects.requireNonNull(maps.get(entry.type())).toSend(entry.key(), gateway).stream())
+                .toList();
+    }
+
+    /// Merges another node's changes. Ignores the types that the sender may not write, and those of later versions.
+    public void receive(List<Change> changes, boolean fromGateway) {
+        receiving = true;
+        for (ReplicatedMap<?> map : maps.values()) {
+            List<Change> ofType = changes.stream()
+                    .filter(change -> map.type().name().equals(change.type()))
+                    .toList();
+            if (!ofType.isEmpty() && map.type().writers().includes(fromGateway)) map.receive(ofType);
+        }
+    }
+
+    /// A record that has changed.
+    public record Key(ReplicatedMap<?> map, String key) {}
+
+    /// The records of these maps that have changed, for readers on this node. Waits up to `timeout` if there are none.
+    public Batch<Key> changedKeys(List<ReplicatedMap<?>> of, Cursor after, int maxKeys, Duration timeout)
+            throws InterruptedException {
+        ChangeLog.Page page = log.after(positionOf(after), namesOf(of), maxKeys, timeout);
+        List<Key> keys = page.entries().stream()
+                .map(entry -> new Key(Objects.requireNonNull(maps.get(entry.type())), entry.key()))
+                .toList();
+        return new Batch<>(new Cursor(run, page.position()), keys);
+    }
+
+    /// Makes [ReplicatedMap#awaitReplication] wait for a node that is served through [#changedKeys].
+    public void acknowledge(NodeId follower, List<ReplicatedMap<?>> of, Cursor upTo) {
+        log.acknowledge(follower, namesOf(of), positionOf(upTo));
+    }
+
+    private long positionOf(Cursor cursor) {
+        return cursor.run().equals(run) ? cursor.position() : 0;
+    }
+
+    private static Set<String> namesOf(List<ReplicatedMap<?>> maps) {
+        return maps.stream().map(map -> map.type().name()).collect(Collectors.toSet());
+    }
+
+    /// Writes the records that exist only in memory because the disk was full.
+    /// @return whether every record is on disk now
+    public boolean save() {
+        boolean saved = true;
+        for (ReplicatedMap<?> map : maps.values()) saved &= map.save();
+        return saved;
+    }
+
+    synchronized void saveLater() {
+        if (saver != null || closed) return;
+        saver = Thread.ofVirtual().name("store-saver").start(() -> {
+            try {
+                Thread.sleep(SAVE_RETRY);
+            } catch (InterruptedException closing) {
+                Thread.currentThread().interrupt();
+                return;
+            }
+            if (startsSaving() && !save()) saveLater();
+        });
+    }
+
+    private synchronized boolean startsSaving() {
+        saver = null;
+        return !closed;
+    }
+
+    @Override
+    public List<Trouble> present() {
+        List<Trouble> problems = new ArrayList<>();
+        maps.values().forEach(map -> problems.addAll(map.problems()));
+        return problems;
+    }
+
+    void awaitReplication(String type) throws InterruptedException {
+        log.awaitFollowers(type, replicationTimeout);
+    }
+
+    ChangeLog log() {
+        return log;
+    }
+
+    String run() {
+        return run;
+    }
+
+    Instant now() {
+        return clock.instant();
+    }
+
+    boolean isGateway() {
+        return isGateway.getAsBoolean();
+    }
+
+    @Override
+    public void close() {
+        synchronized (this) {
+            closed = true;
+            if (saver != null) saver.interrupt();
+        }
+        save();
+    }
+}

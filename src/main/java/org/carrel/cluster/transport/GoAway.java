@@ -1,0 +1,30 @@
+package org.carrel.cluster.transport;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http2.DefaultHttp2GoAwayFrame;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2GoAwayFrame;
+import io.netty.util.AttributeKey;
+
+/// One side of a connection takes no new streams on it; those it has go on to their end. Source: RFC 9113, 6.8.
+final class GoAway extends ChannelInboundHandlerAdapter {
+    private static final AttributeKey<Boolean> RECEIVED = AttributeKey.valueOf("carrel.go-away");
+
+    /// No stream is named as the last one: some may be on their way.
+    static void send(Channel connection) {
+        connection.writeAndFlush(new DefaultHttp2GoAwayFrame(Http2Error.NO_ERROR).setExtraStreamIds(Integer.MAX_VALUE));
+    }
+
+    static boolean isReceived(Channel connection) {
+        return connection.hasAttr(RECEIVED);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        if (message instanceof Http2GoAwayFrame)
+            context.channel().attr(RECEIVED).set(true);
+        context.fireChannelRead(message);
+    }
+}

@@ -1,0 +1,72 @@
+package org.carrel.cluster.transport;
+
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Logs an unreachable peer once, however many feeds poll it. An outage starts with one INFO line, and gets one
+/// warning if it lasts. Thread-safe.
+public final class ReachabilityLog {
+    private static final Logger log = LoggerFactory.getLogger(ReachabilityLog.class);
+    /// Nodes start in any order, and the first start of a version takes a minute or two.
+    static final Duration START_GRACE = Duration.ofMinutes(2);
+    /// Long enough to reconnect to a peer that is being upgraded.
+    static final Duration RECONNECT_GRACE = Duration.ofSeconds(5);
+
+    private final LongSupplier nanos;
+    private final Map<SocketAddress, PeerState> peers = new HashMap<>();
+
+    private static final class PeerState {
+        /// The outage lasts until each of these feeds has had a response or has stopped.
+        final Set<String> failing = new HashSet<>();
+
+        boolean reached;
+        boolean warned;
+        long since;
+        Duration grace = START_GRACE;
+    }
+
+    /// @param nanos as `System.nanoTime`
+    ReachabilityLog(LongSupplier nanos) {
+        this.nanos = nanos;
+    }
+
+    public synchronized void responded(SocketAddress door, String feed) {
+        PeerState peer = peers.computeIfAbsent(door, _ -> new PeerState());
+        peer.reached = true;
+        if (peer.failing.remove(feed) && peer.failing.isEmpty() && peer.warned)
+            log.info("peer is reachable again door={}", door);
+    }
+
+    public synchronized void failed(SocketAddress door, String feed, Unreachable cause) {
+        PeerState peer = peers.computeIfAbsent(door, _ -> new PeerState());
+        long now = nanos.getAsLong();
+        if (peer.failing.isEmpty()) {
+            peer.since = now;
+            peer.warned = false;
+            peer.grace = peer.reached ? RECONNECT_GRACE : START_GRACE;
+            if (peer.reached)
+                log.info("lost contact with a peer (Carrel will retry) door={} cause=\"{}\"", door, cause.getMessage());
+            else log.info("waiting for a peer that has not started yet door={} cause=\"{}\"", door, cause.getMessage());
+        }
+        peer.failing.add(feed);
+        Duration lasted = Duration.ofNanos(now - peer.since);
+        if (peer.warned || lasted.compareTo(peer.grace) < 0) return;
+        peer.warned = true;
+        log.warn("peer is unreachable door={} for_s={} cause=\"{}\"", door, lasted.toSeconds(), cause.getMessage());
+    }
+
+    /// The feed no longer polls this peer.
+    public synchronized void stopped(SocketAddress door, String feed) {
+        PeerState peer = peers.get(door);
+        if (peer == null) return;
+        peer.failing.remove(feed);
+        if (peer.failing.isEmpty()) peers.remove(door);
+    }
+}

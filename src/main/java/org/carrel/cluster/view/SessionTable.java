@@ -1,0 +1,137 @@
+package org.carrel.cluster.view;
+
+import java.util.AbstractMap;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.carrel.base.HashTrie;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.user.Owner;
+import org.jspecify.annotations.Nullable;
+
+/// The sessions of a view: by id, and found by owner and by key without reading the others. Immutable; a table is made
+/// from the one before at the cost of what changes, and tells what that was at the same cost.
+public final class SessionTable extends AbstractMap<SessionId, Session> {
+    public static final SessionTable EMPTY =
+            new SessionTable(HashTrie.empty(), new Index<>(), new Index<>(), HashTrie.empty());
+
+    private final HashTrie<SessionId, Session> all;
+    private final Index<Owner> byOwner;
+    private final Index<SessionKey> byKey;
+    private final HashTrie<SessionId, Session> warm;
+
+    private record Index<K>(HashTrie<K, HashTrie<SessionId, Session>> groups) {
+        Index() {
+            this(HashTrie.empty());
+        }
+
+        HashTrie<SessionId, Session> of(K key) {
+            HashTrie<SessionId, Session> group = groups.get(key);
+            return group == null ? HashTrie.empty() : group;
+        }
+
+        Index<K> with(K key, Session session) {
+            return new Index<>(groups.with(key, of(key).with(session.id(), session)));
+        }
+
+        Index<K> without(K key, SessionId id) {
+            HashTrie<SessionId, Session> left = of(key).without(id);
+            return new Index<>(left.isEmpty() ? groups.without(key) : groups.with(key, left));
+        }
+    }
+
+    private SessionTable(
+            HashTrie<SessionId, Session> all,
+            Index<Owner> byOwner,
+            Index<SessionKey> byKey,
+            HashTrie<SessionId, Session> warm) {
+        this.all = all;
+        this.byOwner = byOwner;
+        this.byKey = byKey;
+        this.warm = warm;
+    }
+
+    /// @return the same, where it is a table
+    public static SessionTable of(Map<SessionId, Session> sessions) {
+        if (sessions instanceof SessionTable table) return table;
+        return sessions.isEmpty() ? EMPTY : EMPTY.withOnly(sessions.values());
+    }
+
+    /// @return this very table when it has an equal session already
+    public SessionTable with(Session session) {
+        Session before = all.get(session.id());
+        if (before == session || session.equals(before)) return this;
+        // a warm session gets another key when it is claimed
+        SessionTable rest = before == null || before.key().equals(session.key()) ? this : without(session.id());
+        return new SessionTable(
+                rest.all.with(session.id(), session),
+                rest.byOwner.with(session.owner(), session),
+                rest.byKey.with(session.key(), session),
+                session.owner().is(Owner.Role.WARM) ? rest.warm.with(session.id(), session) : rest.warm);
+    }
+
+    public SessionTable without(SessionId id) {
+        Session session = all.get(id);
+        if (session == null) return this;
+        return new SessionTable(
+                all.without(id),
+                byOwner.without(session.owner(), id),
+                byKey.without(session.key(), id),
+                warm.without(id));
+    }
+
+    /// @param sessions each id once
+    /// @return this very table when it has just these
+    public SessionTable withOnly(Collection<Session> sessions) {
+        SessionTable next = this;
+        for (Session session : sessions) next = next.with(session);
+        if (next.size() == sessions.size()) return next;
+        Set<SessionId> gone = new HashSet<>(keySet());
+        for (Session session : sessions) gone.remove(session.id());
+        for (SessionId id : gone) next = next.without(id);
+        return next;
+    }
+
+    public Map<SessionId, Session> ofOwner(Owner owner) {
+        return byOwner.of(owner);
+    }
+
+    /// live ones and those that ended lately
+    public Stream<Session> ofKey(SessionKey key) {
+        return byKey.of(key).values().stream();
+    }
+
+    /// Those that nobody has claimed.
+    public Stream<Session> warm() {
+        return warm.values().stream();
+    }
+
+    /// Those that are new, gone, or other than they were.
+    public Set<SessionId> changedSince(SessionTable before) {
+        return HashTrie.differing(before.all, all);
+    }
+
+    @Override
+    public @Nullable Session get(Object id) {
+        return all.get(id);
+    }
+
+    @Override
+    public boolean containsKey(Object id) {
+        return all.containsKey(id);
+    }
+
+    @Override
+    public int size() {
+        return all.size();
+    }
+
+    @Override
+    public Set<Entry<SessionId, Session>> entrySet() {
+        return all.entrySet();
+    }
+}

@@ -1,0 +1,49 @@
+package org.carrel.cluster.view;
+
+import java.time.Duration;
+import java.util.Optional;
+import org.carrel.base.http.Feed;
+
+/// Hands views to one reader as they change, the present one first, on a virtual thread of its own.
+public final class ViewFollower implements AutoCloseable {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    private final Feed<View> views;
+    private final Thread thread;
+
+    /// @param thread its name
+    public ViewFollower(String thread, Views views, Reader reader) {
+        this.views = views.follow();
+        this.thread = Thread.ofVirtual().name(thread).start(() -> follow(reader));
+    }
+
+    /// For a reader that goes through all sessions or nodes, because views can change many times a second.
+    public static ViewFollower atMostEverySecond(String thread, Views views, Reader reader) {
+        return new ViewFollower(thread, views, view -> {
+            reader.read(view);
+            Thread.sleep(Duration.ofSeconds(1));
+        });
+    }
+
+    @FunctionalInterface
+    public interface Reader {
+        void read(View view) throws InterruptedException;
+    }
+
+    private void follow(Reader reader) {
+        try {
+            while (!views.ended()) {
+                Optional<View> next = views.next(PATIENCE);
+                if (next.isPresent()) reader.read(next.get());
+            }
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+        views.close();
+    }
+}

@@ -1,0 +1,23 @@
+package org.carrel.config.catalog;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.carrel.domain.app.App;
+
+/// Starts an app from its directory in the same way as a published app (ADR 63).
+public interface FrameworkLauncher {
+    /// Reads the app's directory, and may block for a moment.
+    /// @param sessionDirectory where the scripts will be stored
+    Result prepare(App app, Path directory, Path sessionDirectory);
+
+    sealed interface Result {}
+
+    /// @param command with placeholders, as `App.command`
+    /// @param scripts their text by file name
+    record Ready(List<String> command, Map<String, String> environment, Map<String, String> scripts)
+            implements Result {}
+
+    /// @param reason why the app cannot run on this node, and what to do
+    record Unavailable(String reason) implements Result {}
+}

@@ -1,0 +1,98 @@
+package org.carrel.config.detection;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.carrel.base.json.Json;
+
+/// The manifest that `carrel publish` would send, for a directory that is already on the server.
+public final class DirectoryManifest {
+    private static final int MAX_LISTED_FILES = 10_000;
+    private static final int MAX_READ_FILES = 200;
+    private static final Pattern RELEVANT =
+            Pattern.compile("(?i)[^.].*\\.(r|py|[rq]md|ipynb|html?)|_quarto\\.ya?ml|manifest\\.json");
+    /// Directories of shared code or data often contain such files, and must not become visible to all users.
+    private static final Pattern NOT_AN_APP =
+            Pattern.compile("(?i)readme\\..*|_.*md|server\\.r|(?!index\\.).*\\.html?");
+
+    private DirectoryManifest() {}
+
+    /// Whether the directory is meant as an app, even if its main file is ambiguous. False if it cannot be read.
+    public static boolean isApp(Path directory) {
+        try {
+            return existing(directory).isPresent()
+                    || !Entrypoint.candidates(AppFiles.only(directory, relevantFiles(directory)), Optional.empty())
+                            .stream()
+                            .allMatch(NOT_AN_APP.asMatchPredicate());
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
+    /// @param framework  a word of `BundleKind`
+    /// @param entrypoint a file, or `module:object`
+    public static byte[] of(Path directory, Optional<String> framework, Optional<String> entrypoint)
+            throws IOException, UnpublishableException {
+        Optional<Manifest> existing = existing(directory);
+        if (existing.isPresent() && framework.isEmpty() && entrypoint.isEmpty())
+            return Json.bytes(existing.get().json());
+        List<Path> selected = new ArrayList<>(relevantFiles(directory));
+        entrypoint.stream()
+                .flatMap(Entrypoint::possibleFiles)
+                .map(file -> directory.resolve(file).normalize())
+                .filter(file -> file.startsWith(directory.normalize()) && Files.isRegularFile(file))
+                .forEach(selected::add);
+        AppFiles files = AppFiles.only(directory, selected);
+        try {
+            return Json.bytes(Manifest.of(files, Entrypoint.of(files, framework.flatMap(BundleKind::named), entrypoint))
+                    .json());
+        } catch (UnpublishableException unclear) {
+            // On the server, settings take the place of the options of `carrel publish`.
+            throw new UnpublishableException(String.valueOf(unclear.getMessage())
+                    .replace("--entrypoint", "the setting `entrypoint`")
+                    .replace("--kind", "the setting `framework`"));
+        }
+    }
+
+    /// The files that detection may read. None of them is opened here.
+    public static List<Path> relevantFiles(Path directory) {
+        try (Stream<Path> top = Files.list(directory)) {
+            return Stream.concat(
+                            top.limit(MAX_LISTED_FILES).map(DirectoryManifest::orPackageFile),
+                            Entrypoint.NESTED_MAIN_FILES.stream().map(directory::resolve))
+                    .filter(file ->
+                            RELEVANT.matcher(file.getFileName().toString()).matches())
+                    .sorted(Comparator.comparing((Path file) ->
+                                    !Entrypoint.hasUsualName(file.getFileName().toString()))
+                            .thenComparing(Comparator.naturalOrder()))
+                    .distinct()
+                    .filter(Files::isRegularFile)
+                    .limit(MAX_READ_FILES)
+                    .toList();
+        } catch (IOException | UncheckedIOException unreadable) {
+            return List.of();
+        }
+    }
+
+    private static Optional<Manifest> existing(Path directory) throws IOException {
+        Path file = directory.resolve(Manifest.FILE);
+        try {
+            return Files.isRegularFile(file) ? Optional.of(Manifest.read(file)) : Optional.empty();
+        } catch (UnpublishableException unrelated) {
+            // Web app manifests have the same file name.
+            return Optional.empty();
+        }
+    }
+
+    /// A name without an extension may be a Python package.
+    private static Path orPackageFile(Path entry) {
+        return entry.getFileName().toString().contains(".") ? entry : entry.resolve("__init__.py");
+    }
+}

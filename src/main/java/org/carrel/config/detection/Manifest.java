@@ -1,0 +1,134 @@
+package org.carrel.config.detection;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.carrel.base.json.Json;
+import org.carrel.base.file.TextFile;
+
+/// The `manifest.json` of a bundle: one that a client has written, or one made from the files.
+record Manifest(JsonNode json) {
+    static final String FILE = "manifest.json";
+
+    private static final String R_LOCK = "renv.lock";
+    private static final String REQUIREMENTS = "requirements.txt";
+    private static final String PYPROJECT = "pyproject.toml";
+    /// of a manifest or lock file; a server reads no more
+    private static final int FILE_MOST = 8 << 20;
+
+    static Manifest read(Path file) throws IOException, UnpublishableException {
+        Manifest manifest = new Manifest(tree(file));
+        if (manifest.mode().isEmpty())
+            throw new UnpublishableException(
+                    file + " is not a publishing manifest, because it has no metadata.appmode field. Rename the"
+                            + " file; the name manifest.json is reserved for publishing.");
+        return manifest;
+    }
+
+    static Manifest of(AppFiles files, Entrypoint start) throws IOException, UnpublishableException {
+        BundleKind mode = start.mode();
+        ObjectNode json = JsonNodeFactory.instance.objectNode().put("version", 1);
+        ObjectNode metadata = json.putObject("metadata").put("appmode", mode.inManifest());
+        switch (mode) {
+            case STATIC -> metadata.put("primary_html", start.file());
+            case RMD, RMD_SHINY, QUARTO, QUARTO_SHINY -> metadata.put("primary_rmd", start.file());
+            case SHINY, PLUMBER, NOTEBOOK, VOILA -> metadata.put("entrypoint", start.file());
+            case PYTHON_SHINY, STREAMLIT, DASH, FASTAPI, FLASK, GRADIO, PANEL, BOKEH, MARIMO ->
+                metadata.put("entrypoint", new PythonSource(files.beginningOf(start.file())).entrypoint(start));
+        }
+        if (mode == BundleKind.QUARTO || mode == BundleKind.QUARTO_SHINY)
+            engines(files).forEach(json.putObject("quarto").putArray("engines")::add);
+        if (mode.mayUseR() && files.has(R_LOCK)) {
+            JsonNode version = tree(files.file(R_LOCK)).at("/R/Version");
+            if (version.isTextual()) json.set("platform", version);
+        }
+        if (mode.mayUsePython() && files.has(REQUIREMENTS))
+            json.putObject("python")
+                    .putObject("package_manager")
+                    .put("name", "pip")
+                    .put("package_file", REQUIREMENTS);
+        return new Manifest(json);
+    }
+
+    /// By these a server knows whether Quarto needs R or Python.
+    private static Set<String> engines(AppFiles files) throws IOException {
+        Set<String> engines = new TreeSet<>();
+        for (String path : files.sizes().keySet()) {
+            if (path.endsWith(".ipynb")) engines.add("jupyter");
+            // Quarto also renders scripts that start with a header in comments.
+            if (path.matches("(?i).*\\.r") && files.beginningOf(path).startsWith("#' ---")) engines.add("knitr");
+            if (path.endsWith(".py") && files.beginningOf(path).startsWith("# %% [")) engines.add("jupyter");
+            if (!path.matches("(?i).*\\.[rq]md")) continue;
+            String text = files.beginningOf(path);
+            if (text.contains("```{r")) engines.add("knitr");
+            else if (text.contains("```{python")) engines.add("jupyter");
+        }
+        return engines;
+    }
+
+    String mode() {
+        return json.at("/metadata/appmode").asText("");
+    }
+
+    Optional<String> entrypoint() {
+        return Stream.of("entrypoint", "primary_rmd", "primary_html")
+                .map(json.path("metadata")::path)
+                .filter(JsonNode::isTextual)
+                .map(JsonNode::asText)
+                .findFirst();
+    }
+
+    /// but for itself
+    NavigableSet<String> listed() {
+        NavigableSet<String> paths = new TreeSet<>();
+        json.path("files").fieldNames().forEachRemaining(path -> paths.add(path.replaceAll("^\\./", "")));
+        paths.remove(FILE);
+        return paths;
+    }
+
+    /// Which packages the app gets, in words; none for plain files.
+    List<String> packages(AppFiles files) throws IOException, UnpublishableException {
+        Optional<BundleKind> mode = BundleKind.named(mode());
+        List<String> said = new ArrayList<>();
+        if (!json.path("packages").isEmpty()) said.add(json.path("packages").size() + " for R, from " + FILE);
+        else if (files.has(R_LOCK) && mode.filter(BundleKind::mayUseR).isPresent())
+            said.add(tree(files.file(R_LOCK)).path("Packages").size() + " for R, from " + R_LOCK);
+        String requirements = json.at("/python/package_manager/package_file").asText("");
+        if (files.has(requirements)) said.add(lines(files.file(requirements)) + " for Python, from " + requirements);
+        else if (files.has(PYPROJECT) && mode.filter(BundleKind::mayUsePython).isPresent())
+            said.add("the Python dependencies in " + PYPROJECT);
+        if (said.isEmpty() && mode.filter(it -> it != BundleKind.STATIC).isPresent())
+            said.add("only the packages installed on the server, because the app has no "
+                    + (mode.get().needsPython() ? REQUIREMENTS + " or " + PYPROJECT : R_LOCK));
+        return said;
+    }
+
+    private static long lines(Path requirements) throws IOException {
+        return TextFile.readPlain(requirements, FILE_MOST)
+                .lines()
+                .filter(line -> line.matches("\\s*[^\\s#-].*"))
+                .count();
+    }
+
+    private static JsonNode tree(Path file) throws IOException, UnpublishableException {
+        try {
+            return Json.readTree(TextFile.read(file, FILE_MOST).getBytes(StandardCharsets.UTF_8));
+        } catch (JsonProcessingException malformed) {
+            String where = malformed.getLocation() == null
+                    ? ""
+                    : ":" + malformed.getLocation().getLineNr();
+            throw new UnpublishableException(file + where + " is not valid JSON. Regenerate or remove the file.");
+        }
+    }
+}

@@ -1,2 +1,0 @@
-/// People who come together to use some apps, and whether the machines hold them. Begin with `Course`.
-package org.carrel.domain.course;

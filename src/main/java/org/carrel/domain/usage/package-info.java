@@ -1,3 +1,0 @@
-/// What the ledger says of time: periods in which one session or rented machine was of one use and one user's.
-/// `SessionPeriods` and `MachinePeriods` make them, `Tally` adds them up.
-package org.carrel.domain.usage;

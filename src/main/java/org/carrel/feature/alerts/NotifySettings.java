@@ -1,0 +1,44 @@
+package org.carrel.feature.alerts;
+
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.carrel.base.mail.MailSettings;
+import org.carrel.base.yaml.InvalidValueException;
+import org.carrel.base.yaml.SectionReader;
+import org.carrel.domain.user.MailAddress;
+
+/// How administrators hear of a machine that fell silent.
+/// @param webhook gets a POST of JSON
+/// @param format  of that JSON
+/// @param mail    who gets a mail
+public record NotifySettings(Optional<URI> webhook, WebhookFormat format, List<MailAddress> mail) {
+    public static final NotifySettings NONE = new NotifySettings(Optional.empty(), WebhookFormat.JSON, List.of());
+    private static final Pattern WEBHOOK = Pattern.compile("https?://[^\\s/@]+(/\\S*)?");
+
+    public NotifySettings {
+        mail = List.copyOf(mail);
+    }
+
+    public static NotifySettings read(SectionReader section, boolean canSendMail) {
+        Optional<URI> webhook = section.value("webhook", NotifySettings::webhook);
+        WebhookFormat format = section.value("webhook-format", WebhookFormat::parse)
+                .or(() -> webhook.map(WebhookFormat::of))
+                .orElse(WebhookFormat.JSON);
+        List<MailAddress> mail = section.list("mail", MailSettings::address).orElse(List.of());
+        if (!mail.isEmpty() && !canSendMail)
+            section.error(
+                    "mail",
+                    "requires a mail server; add `mail: {server:"
+                            + " smtp://mail.lab.example, from: carrel@lab.example}`");
+        section.done();
+        return new NotifySettings(webhook, format, mail);
+    }
+
+    private static URI webhook(String text) {
+        if (!WEBHOOK.matcher(text).matches())
+            throw new InvalidValueException("must be a URL such as https://chat.lab.example/hooks/abc", text);
+        return URI.create(text);
+    }
+}

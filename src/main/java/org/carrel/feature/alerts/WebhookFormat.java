@@ -1,0 +1,31 @@
+package org.carrel.feature.alerts;
+
+import java.net.URI;
+import java.util.List;
+import java.util.Locale;
+import org.carrel.base.yaml.InvalidValueException;
+
+/// The body that a webhook expects.
+public enum WebhookFormat {
+    /// The fields `text`, `event` and `node`. Slack and Mattermost display `text`.
+    JSON,
+    /// Only `text`, because Google Chat rejects unknown fields.
+    TEXT,
+    /// Also an Adaptive Card. A Teams workflow accepts any body, but later fails if there is no card.
+    TEAMS;
+
+    private static final List<String> NAMES = List.of("json", "text", "teams");
+
+    /// Recognizes a service by its host name.
+    public static WebhookFormat of(URI webhook) {
+        String host = String.valueOf(webhook.getHost()).toLowerCase(Locale.ROOT);
+        if (host.equals("chat.googleapis.com")) return TEXT;
+        return host.endsWith(".logic.azure.com") || host.endsWith(".api.powerplatform.com") ? TEAMS : JSON;
+    }
+
+    static WebhookFormat parse(String text) {
+        if (!NAMES.contains(text))
+            throw new InvalidValueException("must be one of " + String.join(", ", NAMES), text, NAMES);
+        return valueOf(text.toUpperCase(Locale.ROOT));
+    }
+}

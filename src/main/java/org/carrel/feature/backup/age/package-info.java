@@ -1,0 +1,3 @@
+/// Files encrypted in the age format, version 1 (<https://age-encryption.org/v1>), so that they can be opened without
+/// Carrel: `age -d`. Begin with `AgeOutput` and `AgeInput`.
+package org.carrel.feature.backup.age;

@@ -1,0 +1,167 @@
+package org.carrel.feature.backup.cli;
+
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.carrel.base.json.Json;
+import org.carrel.cli.CommandEnvironment;
+import org.carrel.cli.Exit;
+import org.carrel.cli.Failure;
+import org.carrel.cli.Formatting;
+import org.carrel.cli.ServerOptions;
+import org.carrel.feature.backup.age.AgeOutput;
+import org.carrel.feature.backup.age.Lock;
+import org.carrel.feature.backup.service.Archive;
+import org.carrel.feature.backup.web.BackupInfo;
+import org.carrel.feature.backup.web.BackupPiece;
+import org.carrel.web.api.ApiClient;
+import org.carrel.web.api.ApiWords;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `carrel backup`
+@Command(
+        name = "backup",
+        description = {
+            "Back up the whole cluster to one encrypted file.",
+            "The backup contains the settings, keys, users, tokens, apps, usage ledger and home"
+                    + " directories of all nodes. The cluster can stay in use during the backup.",
+            "Restore a backup with `carrel restore`, or decrypt the"
+                    + " file with the `age` tool (age-encryption.org).",
+            "Run this command on a node, as root or as the user that Carrel runs as. If the"
+                    + " command writes the file but exits with code 5, the backup is usable but"
+                    + " incomplete. The missing nodes or parts are listed on standard error."
+        },
+        footer = {
+            "",
+            "Example:",
+            "  sudo carrel backup /mnt/usb/lab.age",
+            "  sudo carrel backup lab.age --recipient age1qy8…",
+            "  carrel backup --verify lab.age"
+        })
+public final class BackupCommand implements Callable<Integer> {
+    /// The number of bytes between two progress messages.
+    private static final long PROGRESS_BYTES = 256L << 20;
+
+    private final CommandEnvironment environment;
+
+    @Mixin
+    ServerOptions server = new ServerOptions();
+
+    @Parameters(
+            paramLabel = "FILE",
+            description = "Backup file to create, or to check with --verify. An existing file is never overwritten.")
+    Path file = Path.of("");
+
+    @Option(
+            names = "--recipient",
+            paramLabel = "KEY",
+            description = "Encrypt the backup with this public key (from `age-keygen`) instead of a passphrase.")
+    Optional<String> recipient = Optional.empty();
+
+    @Option(
+            names = "--passphrase-file",
+            paramLabel = "FILE",
+            description = "Read the passphrase from this file instead of prompting for it.")
+    Optional<Path> passphrase = Optional.empty();
+
+    @Option(
+            names = "--verify",
+            description = "Check an existing backup instead of creating one. The exit code is 0 if the backup is"
+                    + " complete, 5 if it is incomplete, and 1 if it is damaged. Carrel does not have to be running.")
+    boolean verify;
+
+    @Option(
+            names = "--key",
+            paramLabel = "FILE",
+            description = "Private key file from `age-keygen`. Required to"
+                    + " verify a backup that was made with --recipient.")
+    Optional<Path> key = Optional.empty();
+
+    public BackupCommand(CommandEnvironment environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException, Failure {
+        List<String> missing = verify ? verify() : create();
+        for (String what : missing) environment.err().println("missing: " + Formatting.clean(what));
+        return missing.isEmpty() ? Exit.OK.code() : Exit.UNAVAILABLE.code();
+    }
+
+    private List<String> verify() throws IOException, InterruptedException, Failure {
+        if (recipient.isPresent())
+            throw new Failure(Exit.USAGE, "--verify needs the private key. Use --key FILE instead of --recipient.");
+        try (BackupFile backup = BackupFile.open(file, key, passphrase, environment)) {
+            Archive.Checked archive = backup.verify();
+            if (server.json) printJson(archive.end().missing());
+            else BackupFile.describe(archive, environment.out());
+            return archive.end().missing();
+        }
+    }
+
+    private List<String> create() throws IOException, Failure {
+        if (key.isPresent())
+            throw new Failure(
+                    Exit.USAGE, "--key can only be used with --verify. To encrypt with a key, use --recipient.");
+        if (recipient.isPresent() && passphrase.isPresent())
+            throw new Failure(Exit.USAGE, "--recipient and --passphrase-file cannot be used together.");
+        if (Files.exists(file)) throw new Failure(Exit.USAGE, file + " already exists. Choose another file name.");
+        ApiClient client = server.localClient(environment, "carrel backup");
+        Lock lock = recipient.isPresent()
+                ? Lock.of(recipient.get())
+                : Lock.ofPassphrase(Passphrase.choose(passphrase, environment));
+        List<String> missing = write(client, lock);
+        if (server.json) printJson(missing);
+        else environment.out().println("Wrote " + file + " (" + Formatting.bytes(Files.size(file)) + ").");
+        return missing;
+    }
+
+    private void printJson(List<String> missing) throws IOException {
+        environment
+                .out()
+                .println(Json.pretty(Map.of("file", file.toString(), "bytes", Files.size(file), "missing", missing)));
+    }
+
+    /// The file gets its final name only when it is complete.
+    private List<String> write(ApiClient client, Lock lock) throws IOException {
+        Path unfinished = file.resolveSibling(file.getFileName() + ".part");
+        Files.deleteIfExists(unfinished);
+        Files.createFile(
+                unfinished, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        try {
+            List<String> missing;
+            try (AgeOutput archive =
+                    new AgeOutput(new BufferedOutputStream(Files.newOutputStream(unfinished), 256 << 10), lock)) {
+                missing = copy(client, archive);
+            }
+            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+            return missing;
+        } finally {
+            Files.deleteIfExists(unfinished);
+        }
+    }
+
+    private List<String> copy(ApiClient client, AgeOutput archive) throws IOException {
+        String pieces = ApiWords.BACKUPS + "/"
+                + client.post(ApiWords.BACKUPS, Map.of(), BackupInfo.class).id() + "/";
+        long bytes = 0;
+        for (long number = 0; ; number++) {
+            BackupPiece piece = client.get(pieces + number, BackupPiece.class);
+            archive.write(piece.bytes());
+            bytes += piece.bytes().length;
+            if (piece.last()) return piece.missing();
+            if (environment.terminal() && bytes % PROGRESS_BYTES == 0 && piece.bytes().length > 0)
+                environment.err().println(Formatting.bytes(bytes) + " written so far");
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package org.carrel.feature.backup.cli;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.carrel.base.file.TextFile;
+import org.carrel.cli.CommandEnvironment;
+import org.carrel.cli.Formatting;
+import org.carrel.feature.backup.age.AgeInput;
+import org.carrel.feature.backup.age.AgeKey;
+import org.carrel.feature.backup.age.Unlock;
+import org.carrel.feature.backup.service.Archive;
+import org.carrel.feature.backup.service.Archive.Checked;
+import org.carrel.feature.backup.service.Archive.OfNode;
+import org.carrel.feature.backup.service.PartNames;
+
+/// An encrypted backup with the secret that opens it, for `carrel backup --verify` and `carrel restore`. The file is
+/// opened only once, because a restore reads it again after giving up root.
+public final class BackupFile implements AutoCloseable {
+    private static final int MAX_KEY_BYTES = 64 << 10;
+
+    private final Path file;
+    private final Unlock unlock;
+    private final FileChannel channel;
+
+    private BackupFile(Path file, Unlock unlock) throws IOException {
+        this.file = file;
+        this.unlock = unlock;
+        this.channel = FileChannel.open(file);
+    }
+
+    /// Asks for the passphrase if the backup needs one and no file is given.
+    public static BackupFile open(
+            Path file, Optional<Path> key, Optional<Path> passphrase, CommandEnvironment environment)
+            throws IOException {
+        if (key.isPresent())
+            return new BackupFile(file, new Unlock.SecretKey(AgeKey.parse(TextFile.read(key.get(), MAX_KEY_BYTES))));
+        AgeInput.Kind kind;
+        try (InputStream head = new BufferedInputStream(Files.newInputStream(file))) {
+            kind = AgeInput.kind(head);
+        }
+        return switch (kind) {
+            case PASSPHRASE -> new BackupFile(file, new Unlock.Passphrase(Passphrase.read(passphrase, environment)));
+            case SECRET_KEY ->
+                throw new IllegalArgumentException(
+                        file + " is encrypted with a public key; specify the matching private key with --key FILE");
+        };
+    }
+
+    /// The decrypted archive. The stream is valid until the next call, and the caller must not close it.
+    public InputStream fromStart() throws IOException {
+        return new AgeInput(new BufferedInputStream(Channels.newInputStream(channel.position(0)), 256 << 10), unlock);
+    }
+
+    /// Decrypts the whole file and verifies all checksums.
+    public Checked verify() throws IOException, InterruptedException {
+        try {
+            return Archive.check(fromStart());
+        } catch (IOException damaged) {
+            throw new IOException(
+                    file + " is not a usable backup, and nothing was changed: " + damaged.getMessage(), damaged);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
+    }
+
+    /// Prints the date of a verified backup and a line for each node.
+    public static void describe(Checked archive, PrintStream out) {
+        out.println("Backup created " + archive.manifest().made()
+                + (archive.end().missing().isEmpty()
+                        ? ". The file is complete and undamaged."
+                        : ". The file is undamaged, but the backup is incomplete."));
+        for (OfNode node : archive.manifest().nodes()) {
+            String prefix = node.name() + "/";
+            long homes = archive.end().parts().stream()
+                    .map(Archive.Whole::name)
+                    .filter(part -> part.startsWith(prefix) && PartNames.isHome(part.substring(prefix.length())))
+                    .count();
+            out.println(Formatting.clean(node.name() + "  Carrel " + node.version() + ", contains the files of " + homes
+                    + " users and services; settings file: " + node.settings()));
+        }
+    }
+}

@@ -1,0 +1,292 @@
+package org.carrel.feature.backup.service;
+
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.Deflater;
+import java.util.zip.GZIPOutputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
+import org.carrel.base.json.Json;
+import org.carrel.feature.backup.service.Archive.End;
+import org.carrel.feature.backup.service.Archive.Manifest;
+import org.carrel.feature.backup.service.Archive.OfNode;
+import org.carrel.feature.backup.service.Archive.Whole;
+import org.carrel.feature.backup.model.Completeness;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.HomeLocations;
+import org.carrel.domain.user.Owner;
+import org.carrel.base.file.OutgoingBytes;
+import org.carrel.feature.backup.service.BackupDesk.Content;
+import org.carrel.cluster.view.NodeFacts;
+import org.carrel.cluster.Nodes;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
+
+/// Collects the parts of all nodes into one unencrypted archive. A node or part that fails is reported, and the backup
+/// continues with the others.
+public final class ClusterBackup implements BackupCalendar.Writer {
+    /// For parts and for files separately. It keeps `end.json` within the size that `Archive` reads.
+    static final int MAX_MISSING = 1_000;
+
+    private static final int MAX_NAMED_USERS = 20;
+    /// A failed part can take minutes, so the node is given up if it also fails to respond this many times in a row.
+    private static final int MAX_UNANSWERED = 3;
+
+    private final Views views;
+    private final Nodes nodes;
+    private final Supplier<HomeLocations> locations;
+    private final Optional<KeyPart> key;
+    private final InstantSource time;
+
+    /// @param locations used to report the users whose homes are missing
+    /// @param key       empty if this node is not in a cluster
+    public ClusterBackup(
+            Views views, Nodes nodes, Supplier<HomeLocations> locations, Optional<KeyPart> key, InstantSource time) {
+        this.views = views;
+        this.nodes = nodes;
+        this.locations = locations;
+        this.key = key;
+        this.time = time;
+    }
+
+    @Override
+    public BackupOutcome write(OutputStream to) throws IOException, InterruptedException {
+        GZIPOutputStream compressed = new GZIPOutputStream(to, 64 << 10) {
+            {
+                // Many user files are already compressed, and a higher level would be slower than the disk.
+                def.setLevel(Deflater.BEST_SPEED);
+            }
+        };
+        OutputStream buffered = new BufferedOutputStream(compressed, 64 << 10);
+        BackupOutcome outcome = new Writing(Tarballs.writer(buffered)).run();
+        buffered.flush();
+        compressed.finish();
+        return outcome;
+    }
+
+    private final class Writing {
+        private final TarArchiveOutputStream tar;
+        private final List<Whole> complete = new ArrayList<>();
+        private final MissingList missingParts = new MissingList(MAX_MISSING);
+        private final MissingList missingFiles = new MissingList(MAX_MISSING);
+
+        Writing(TarArchiveOutputStream tar) {
+            this.tar = tar;
+        }
+
+        BackupOutcome run() throws IOException, InterruptedException {
+            HomeLocations atStart = locations.get();
+            Map<NodeName, Content> contents = contents();
+            reportHomesOutside(contents.keySet(), atStart);
+            List<OfNode> announced = new ArrayList<>();
+            contents.forEach((name, content) -> announced.add(
+                    new OfNode(name.value(), content.version(), content.settings(), content.state(), content.parts())));
+            add(Archive.MANIFEST, Json.bytes(new Manifest(Archive.FORMAT, time.instant(), announced)));
+            if (key.isPresent()) addKey(key.get());
+            for (Map.Entry<NodeName, Content> node : contents.entrySet())
+                addNode(node.getKey(), node.getValue().parts());
+            reportHomesMovedSince(atStart);
+            for (Map.Entry<NodeName, Content> node : contents.entrySet())
+                if (!node.getValue().sharedHomes()) reportAbsentHomes(node.getKey(), node.getValue(), atStart);
+            BackupOutcome outcome = outcome();
+            add(Archive.END, Json.bytes(new End(complete, outcome.missing())));
+            tar.finish();
+            return outcome;
+        }
+
+        private void add(String name, byte[] content) throws IOException {
+            Tarballs.add(tar, name, content, time.instant());
+        }
+
+        private BackupOutcome outcome() {
+            List<String> parts = missingParts.messages();
+            List<String> files = missingFiles.messages();
+            Completeness completeness = !parts.isEmpty()
+                    ? Completeness.PARTS_MISSING
+                    : !files.isEmpty() ? Completeness.FILES_MISSING : Completeness.COMPLETE;
+            return new BackupOutcome(
+                    completeness, Stream.concat(parts.stream(), files.stream()).toList());
+        }
+
+        private void addKey(KeyPart key) throws IOException {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            key.write(bytes).forEach(missingFiles::add);
+            if (key.files().isEmpty()) return;
+            add(Archive.KEY + "/000000", bytes.toByteArray());
+            String sum = HexFormat.of().formatHex(OutgoingBytes.sha256().digest(bytes.toByteArray()));
+            complete.add(new Whole(Archive.KEY, bytes.size(), sum));
+        }
+
+        /// This node comes first. Shared homes are taken from the first node that has them.
+        private Map<NodeName, Content> contents() throws InterruptedException {
+            View view = views.current();
+            List<NodeName> names =
+                    new ArrayList<>(view.nodes().stream().map(NodeFacts::name).toList());
+            for (OtherNode other : view.others().values().stream()
+                    .sorted(Comparator.comparing(each -> each.name().value()))
+                    .toList())
+                if (other.state() == OtherNode.State.UNREACHABLE) reportNode(other.name(), "the node is unreachable");
+                else if (!names.contains(other.name())) names.add(other.name());
+            for (String name : view.absentNames())
+                reportNode(new NodeName(name), "the node has not been seen since Carrel started");
+            Map<NodeName, Content> contents = new LinkedHashMap<>();
+            boolean hasSharedHomes = false;
+            for (NodeName name : names)
+                try {
+                    Content content = nodes.at(name).backup().content();
+                    contents.put(name, hasSharedHomes && content.sharedHomes() ? withoutHomes(content) : content);
+                    hasSharedHomes |= content.sharedHomes();
+                } catch (IOException failed) {
+                    reportNode(name, String.valueOf(failed.getMessage()));
+                }
+            return contents;
+        }
+
+        private void addNode(NodeName node, List<String> parts) throws IOException, InterruptedException {
+            int unanswered = 0;
+            for (String part : parts)
+                if (unanswered == MAX_UNANSWERED) reportPart(node, part, "the node stopped responding");
+                else unanswered = addPart(node, part) || responds(node) ? 0 : unanswered + 1;
+        }
+
+        private boolean responds(NodeName node) throws InterruptedException {
+            try {
+                nodes.at(node).backup().content();
+                return true;
+            } catch (IOException failed) {
+                return false;
+            }
+        }
+
+        /// @return whether the whole part arrived
+        /// @throws IOException only if the archive cannot be written
+        private boolean addPart(NodeName node, String part) throws IOException, InterruptedException {
+            PartDownload download;
+            try {
+                download = new PartDownload(nodes.at(node).backup(), part);
+            } catch (IOException leftTheCluster) {
+                reportPart(node, part, String.valueOf(leftTheCluster.getMessage()));
+                return false;
+            }
+            String name = node + "/" + part;
+            long bytes = 0;
+            while (true)
+                switch (download.next()) {
+                    case PartDownload.Next.Failed(var cause) -> {
+                        reportPart(node, part, cause);
+                        return false;
+                    }
+                    case PartDownload.Next.Received(var number, var piece) -> {
+                        add(String.format(Locale.ROOT, "%s/%06d", name, number), piece.bytes());
+                        bytes += piece.bytes().length;
+                        if (!piece.last()) continue;
+                        complete.add(new Whole(name, bytes, piece.sum()));
+                        piece.missing().forEach(message -> missingFiles.add(node + ": " + message));
+                        return true;
+                    }
+                }
+        }
+
+        private void reportNode(NodeName node, String cause) {
+            missingParts.add("node " + node + " was not backed up: " + cause);
+        }
+
+        private void reportPart(NodeName node, String part, String cause) {
+            missingParts.add(node + "/" + part + " was not backed up: " + cause);
+        }
+
+        /// This also covers nodes that are no longer cluster members.
+        private void reportHomesOutside(Set<NodeName> included, HomeLocations homes) {
+            Map<NodeName, List<Owner>> outside = new TreeMap<>(Comparator.comparing(NodeName::value));
+            homes.entries().forEach((user, home) -> {
+                if (!included.contains(home.node()))
+                    outside.computeIfAbsent(home.node(), _ -> new ArrayList<>()).add(user);
+            });
+            outside.forEach((node, users) -> missingParts.add("the home directories of " + names(users)
+                    + " were not backed up, because they are on a node that could not be backed up: " + node));
+        }
+
+        /// A location can lack a directory because the user's first session never started. So an absent home counts
+        /// only if its node knows that it existed, or if most homes of that node are absent, as on a new disk.
+        private void reportAbsentHomes(NodeName node, Content content, HomeLocations atStart)
+                throws InterruptedException {
+            HomeLocations now = locations.get();
+            List<Owner> recorded = atStart.entries().keySet().stream()
+                    .filter(user -> user.hasLastingHome() && atStart.of(user).equals(Optional.of(node)))
+                    .filter(user -> now.of(user).equals(Optional.of(node)))
+                    .toList();
+            Set<String> announced = Set.copyOf(content.parts());
+            List<Owner> absent = new ArrayList<>();
+            for (Owner user : recorded) {
+                String part = PartNames.home(user);
+                if (announced.contains(part)) continue;
+                try {
+                    if (isEmpty(node, part)) absent.add(user);
+                } catch (IOException failed) {
+                    reportPart(node, part, String.valueOf(failed.getMessage()));
+                    if (!responds(node)) return;
+                }
+            }
+            if (absent.size() * 2 > recorded.size())
+                missingParts.add("the home directories of " + names(absent)
+                        + " were not backed up, because they are missing on " + node);
+        }
+
+        /// Reads the whole part, so that the node can close it. The home of a system account may have been announced
+        /// under the account's name.
+        private boolean isEmpty(NodeName node, String part) throws IOException, InterruptedException {
+            PartDownload download = new PartDownload(nodes.at(node).backup(), part);
+            boolean isEmpty = true;
+            while (true)
+                switch (download.next()) {
+                    case PartDownload.Next.Failed(var cause) -> throw new IOException(cause);
+                    case PartDownload.Next.Received(var _, var piece) -> {
+                        isEmpty &= piece.bytes().length == 0;
+                        if (piece.last()) return isEmpty;
+                    }
+                }
+        }
+
+        /// Such a home may have left its old node before that node was read, and its new node did not announce it.
+        private void reportHomesMovedSince(HomeLocations before) {
+            HomeLocations now = locations.get();
+            List<Owner> moved = before.entries().keySet().stream()
+                    .filter(user -> now.of(user).isPresent() && !now.of(user).equals(before.of(user)))
+                    .toList();
+            if (!moved.isEmpty())
+                missingParts.add("the home directories of " + names(moved)
+                        + " may be missing, because they were moved to another node during the backup");
+        }
+    }
+
+    private static String names(List<Owner> users) {
+        String named =
+                users.stream().sorted().limit(MAX_NAMED_USERS).map(Owner::value).collect(Collectors.joining(", "));
+        return users.size() <= MAX_NAMED_USERS ? named : named + " and " + (users.size() - MAX_NAMED_USERS) + " more";
+    }
+
+    private static Content withoutHomes(Content content) {
+        return new Content(
+                content.version(),
+                content.settings(),
+                content.state(),
+                true,
+                content.parts().stream().filter(part -> !PartNames.isHome(part)).toList());
+    }
+}

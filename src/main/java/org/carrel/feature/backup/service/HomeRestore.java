@@ -1,0 +1,107 @@
+package org.carrel.feature.backup.service;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.carrel.feature.backup.model.HomeChoice;
+import org.carrel.feature.backup.model.HomeChoice.Directory;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.HomeLocations;
+import org.carrel.domain.user.Owner;
+import org.carrel.launch.storage.HomeFiles;
+
+/// Restores home directories from a backup. No directory that contains files is discarded: it either becomes the home
+/// or is set aside.
+///
+/// An archive can only be read from start to end, so restoring several nodes takes up to three passes: `Survey.add`,
+/// `restoreOutdated` and `restoreCurrent`. A single node needs only the last one.
+public final class HomeRestore {
+    private final HomeFiles files;
+    private final RestoredOwners owners;
+    private final Map<Owner, HomeChoice> choices;
+    private final Set<Owner> inUse;
+    private final Set<Owner> existing;
+    private final Set<Owner> kept = new HashSet<>();
+    private final List<SetAside> setAside = new ArrayList<>();
+    private int restored;
+
+    /// @param from the node in the backup that had the directory, or empty if it was already on this machine
+    public record SetAside(Owner owner, Optional<NodeName> from) {}
+
+    /// @param restored the number of homes that were restored
+    /// @param kept     the number of homes on this machine that were left in place because sessions may use them
+    public record Result(int restored, int kept, List<SetAside> setAside) {
+        public static final Result NOTHING = new Result(0, 0, List.of());
+    }
+
+    /// Collects the directories that each user has in the backup.
+    public static final class Survey {
+        private final Map<Owner, List<Directory>> directories = new HashMap<>();
+
+        public void add(NodeName node, Owner owner, long bytes, InputStream tar) throws IOException {
+            TarArchiveInputStream entries = Tarballs.reader(tar);
+            entries.getNextEntry(); // the directory itself
+            boolean hasFiles = entries.getNextEntry() != null;
+            directories.computeIfAbsent(owner, _ -> new ArrayList<>()).add(new Directory(node, hasFiles ? bytes : 0));
+        }
+
+        public Map<Owner, HomeChoice> choose(HomeLocations locations) {
+            Map<Owner, HomeChoice> choices = new HashMap<>();
+            directories.forEach((owner, found) -> choices.put(owner, HomeChoice.of(found, locations.of(owner))));
+            return choices;
+        }
+    }
+
+    /// @param choices a user without an entry has only one directory in the backup
+    /// @param inUse   the users whose homes on this machine are newer than the backup and must stay
+    public HomeRestore(HomeFiles files, RestoredOwners owners, Map<Owner, HomeChoice> choices, Set<Owner> inUse)
+            throws IOException {
+        this.files = files;
+        this.owners = owners;
+        this.choices = Map.copyOf(choices);
+        this.inUse = Set.copyOf(inUse);
+        this.existing = new HashSet<>(files.present());
+    }
+
+    /// Whether `restoreOutdated` has anything to do.
+    public boolean hasOutdated() {
+        return choices.values().stream().anyMatch(choice -> !choice.setAside().isEmpty());
+    }
+
+    /// Unpacks a directory that is not the user's current home, and sets it aside.
+    public void restoreOutdated(NodeName node, Owner owner, InputStream tar) throws IOException, InterruptedException {
+        HomeChoice choice = choices.get(owner);
+        if (choice == null || !choice.setAside().contains(node) || inUse.contains(owner)) return;
+        unpack(owner, tar);
+        files.setAside(owner);
+        setAside.add(new SetAside(owner, Optional.of(node)));
+    }
+
+    public void restoreCurrent(NodeName node, Owner owner, InputStream tar) throws IOException, InterruptedException {
+        HomeChoice choice = choices.get(owner);
+        if (choice != null && !choice.current().equals(node)) return;
+        if (inUse.contains(owner)) kept.add(owner);
+        else {
+            unpack(owner, tar);
+            owners.label(owner);
+            restored++;
+        }
+    }
+
+    private void unpack(Owner owner, InputStream tar) throws IOException, InterruptedException {
+        // This sets the existing directory aside, but only after the new one is complete.
+        files.unpack(owner, tar);
+        if (existing.remove(owner)) setAside.add(new SetAside(owner, Optional.empty()));
+    }
+
+    public Result result() {
+        return new Result(restored, kept.size(), List.copyOf(setAside));
+    }
+}

@@ -1,0 +1,48 @@
+package org.carrel.feature.backup.service;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
+
+/// The cluster key, as a tar archive of the files in its directory. It is always read on the node that makes the
+/// backup, so that a node without the key cannot obtain it from another node.
+/// @param files by name; empty if this node joined with a token
+public record KeyPart(Map<String, byte[]> files) implements Part {
+    private static final int MAX_FILE_BYTES = 64 << 10;
+
+    public KeyPart {
+        files = Map.copyOf(files);
+    }
+
+    @Override
+    public List<String> write(OutputStream to) throws IOException {
+        TarArchiveOutputStream tar = Tarballs.writer(to);
+        for (var file : new TreeMap<>(files).entrySet())
+            Tarballs.add(tar, file.getKey(), file.getValue(), Instant.EPOCH);
+        tar.finish();
+        return files.isEmpty()
+                ? List.of("this node joined with a token and does not have the cluster's private key; create the"
+                        + " backup on a node that has the key, such as the node where you ran `carrel init`")
+                : List.of();
+    }
+
+    public static KeyPart read(InputStream from) throws IOException {
+        TarArchiveInputStream tar = Tarballs.reader(from);
+        Map<String, byte[]> files = new HashMap<>();
+        for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
+            String name = entry.getName();
+            if (!name.matches("[a-z.]{1,20}") || entry.getSize() > MAX_FILE_BYTES)
+                throw new IOException("the archive is damaged: " + name + " is not a valid cluster key file");
+            files.put(name, tar.readAllBytes());
+        }
+        return new KeyPart(files);
+    }
+}

@@ -1,0 +1,257 @@
+package org.carrel.feature.backup.service;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.carrel.auth.identity.Accounts;
+import org.carrel.cluster.legacy.StoredUsers;
+import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.config.Configuration;
+import org.carrel.config.Configuration.Loaded;
+import org.carrel.config.Settings;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.HomeLocations;
+import org.carrel.domain.user.Owner;
+import org.carrel.feature.backup.service.Archive.Checked;
+import org.carrel.feature.backup.service.Archive.OfNode;
+import org.carrel.feature.backup.service.Archive.Whole;
+import org.carrel.feature.homes.HomeSide;
+import org.carrel.feature.homes.service.HomeRecord;
+import org.carrel.feature.homes.service.HomeRegistry;
+import org.carrel.feature.usage.Books;
+import org.carrel.launch.process.ProcessLauncher;
+import org.carrel.launch.storage.HomeFiles;
+import org.carrel.server.KindRegistry;
+import org.carrel.server.Launchers;
+import org.carrel.server.Privileges;
+import org.carrel.server.StartupChecks;
+import org.carrel.server.StateDirectory;
+import org.jspecify.annotations.Nullable;
+
+/// Restores one node of a backup on this machine. The node's files come first, because its settings say where
+/// everything else belongs.
+///
+/// If the machine has a session journal, those sessions may still be running. The journal, the ledger and the homes on
+/// the machine are then newer than the backup and are kept, so that the next start finds the sessions again.
+///
+/// The privileged starter unpacks the homes. This process gives up root before the first home is unpacked.
+public final class NodeRestore implements AutoCloseable {
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
+
+    private final OfNode node;
+    private final Instant made;
+    private final Set<NodeName> others;
+    private final Map<String, Whole> completeParts;
+    private final boolean keepSettings;
+    private final KindRegistry plugIns;
+    private final String suffix = ".before-restore-" + TIME.format(Instant.now());
+    private final HomeRestore.Survey survey = new HomeRestore.Survey();
+    private Optional<KeyPart> key = Optional.empty();
+    private @Nullable Settings settings;
+    private @Nullable Launchers launchers;
+    private @Nullable ProcessLauncher launcher;
+    private @Nullable HomeRestore homes;
+    private boolean hasSessions;
+    private FilesRestore.Result restoredFiles = new FilesRestore.Result(0, List.of());
+
+    /// @param suffix         what was appended to the names of existing files that differed from the backup
+    /// @param homesDirectory where the homes are, including those that were set aside
+    /// @param name           the node's name according to the restored settings on this machine
+    public record Result(
+            HomeRestore.Result homes, FilesRestore.Result files, String suffix, Path homesDirectory, NodeName name) {}
+
+    /// Provides the decrypted archive for each pass, and closes it after the restore.
+    public interface Source {
+        InputStream fromStart() throws IOException;
+    }
+
+    private interface PartAction {
+        void run(NodeName of, String part, InputStream content) throws IOException, InterruptedException;
+    }
+
+    /// @param node   the node in the archive that this machine becomes
+    /// @param others the nodes whose homes and ledgers this machine also takes
+    /// @param keepSettings whether the settings file on this machine stays as it is
+    public NodeRestore(Checked archive, OfNode node, Set<NodeName> others, boolean keepSettings, KindRegistry plugIns) {
+        this.keepSettings = keepSettings;
+        this.node = node;
+        this.made = archive.manifest().made();
+        this.others = others.stream()
+                .filter(other -> !other.value().equals(node.name()))
+                .collect(Collectors.toSet());
+        this.plugIns = plugIns;
+        this.completeParts = archive.end().parts().stream().collect(Collectors.toMap(Whole::name, part -> part));
+    }
+
+    /// @throws IOException when a Carrel runs here with that state
+    public static void mustBeIdle(OfNode node) throws IOException {
+        Path state = Path.of(node.state());
+        if (StartupChecks.isInUse(StateDirectory.AGENT.in(state)))
+            throw new IOException("Carrel is running with the state directory " + state
+                    + ". Stop it first (sessions keep running): systemctl stop carrel");
+    }
+
+    public Result run(Source archive) throws IOException, InterruptedException {
+        if (others.isEmpty()) read(archive, this::restoreFiles, this::restoreData);
+        else {
+            read(archive, this::restoreFiles, this::surveyHome);
+            if (homes().hasOutdated()) read(archive, this::restoreOutdatedHome);
+            read(archive, this::restoreData);
+            // Last, so that a restore that is interrupted and repeated chooses the same homes.
+            HomeRegistry.takeOver(Launchers.homeDirectory(restored()), others);
+        }
+        return new Result(
+                homes == null ? HomeRestore.Result.NOTHING : homes.result(),
+                restoredFiles,
+                suffix,
+                Launchers.directories(restored()).homes(),
+                restored().node().name());
+    }
+
+    /// One pass over the complete parts of the nodes that are being restored.
+    private void read(Source archive, PartAction... actions) throws IOException, InterruptedException {
+        Archive.read(archive.fromStart(), (name, content) -> {
+            if (!completeParts.containsKey(name)) return;
+            if (name.equals(Archive.KEY)) key = Optional.of(KeyPart.read(content));
+            int slash = name.indexOf('/');
+            if (slash < 0) return;
+            NodeName of = new NodeName(name.substring(0, slash));
+            if (of.value().equals(node.name()) || others.contains(of))
+                for (PartAction action : actions) action.run(of, name.substring(slash + 1), content);
+        });
+    }
+
+    private void restoreFiles(NodeName of, String part, InputStream content) throws IOException {
+        if (of.value().equals(node.name()) && part.equals(PartNames.FILES)) files(content);
+    }
+
+    private void surveyHome(NodeName of, String part, InputStream content) throws IOException {
+        Optional<Owner> owner = PartNames.ownerOf(part);
+        Whole whole = completeParts.get(of + "/" + part);
+        if (owner.isPresent() && whole != null) survey.add(of, owner.get(), whole.bytes(), content);
+    }
+
+    private void restoreOutdatedHome(NodeName of, String part, InputStream content)
+            throws IOException, InterruptedException {
+        Optional<Owner> owner = PartNames.ownerOf(part);
+        if (owner.isPresent()) homes().restoreOutdated(of, owner.get(), content);
+    }
+
+    private void restoreData(NodeName of, String part, InputStream content) throws IOException, InterruptedException {
+        Optional<Owner> owner = PartNames.ownerOf(part);
+        if (owner.isPresent()) homes().restoreCurrent(of, owner.get(), content);
+        else if (part.equals(PartNames.LEDGER)) ledger(content);
+    }
+
+    private void files(InputStream from) throws IOException {
+        Path state = Path.of(node.state());
+        hasSessions = hasEntries(StateDirectory.AGENT.in(state).resolve("journal"));
+        List<Path> kept = new ArrayList<>();
+        if (hasSessions)
+            kept.addAll(List.of(
+                    StateDirectory.AGENT.in(state),
+                    StateDirectory.SESSION_LOGS.in(state),
+                    StateDirectory.HOME.in(state).resolve("book"),
+                    StateDirectory.STORE.in(state).resolve(HomeRecord.TYPE.name() + ".jsonl")));
+        if (keepSettings) kept.add(Path.of(node.settings()));
+        kept.removeIf(Files::notExists);
+        Set<Integer> trusted = trustedUids(state);
+        restoredFiles = new FilesRestore(
+                        path -> kept.stream().anyMatch(path::startsWith),
+                        suffix,
+                        Privileges.isRoot(),
+                        trusted::contains)
+                .put(from);
+        settings = load();
+        Path ledger = Launchers.ledgerDirectory(settings);
+        if (!hasSessions) Books.layAside(ledger, ledger.resolve("ledger" + suffix));
+        Path directory = settings.cluster().key();
+        if (key.isPresent() && Files.notExists(directory)) {
+            Files.createDirectories(directory.resolveSibling(""));
+            ClusterKey.put(directory, key.get().files());
+        }
+    }
+
+    /// Root, the user who runs the restore, and the user that Carrel has run as on this machine.
+    private static Set<Integer> trustedUids(Path state) throws IOException {
+        Set<Integer> uids = new HashSet<>(List.of(0, Privileges.uid()));
+        Path agent = StateDirectory.AGENT.in(state);
+        if (Files.exists(agent)) uids.add((int) Files.getAttribute(agent, "unix:uid"));
+        return uids;
+    }
+
+    private static boolean hasEntries(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) return false;
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.findAny().isPresent();
+        }
+    }
+
+    private Settings load() throws IOException {
+        Path file = Path.of(node.settings());
+        Configuration configuration = Configuration.here(
+                Files.exists(file) ? Optional.of(file) : Optional.empty(), Map.of(), plugIns.traits());
+        return switch (configuration.loadToJoin()) {
+            case Loaded.Usable(var usable, var _) -> usable;
+            case Loaded.Unusable(var report) ->
+                throw new IOException("the settings were restored, but they are not valid on this machine; fix " + file
+                        + " and run the restore again with --keep-settings:\n" + report.pretty());
+        };
+    }
+
+    /// Merges the records, because the ledger may already hold those of running sessions or of another node.
+    private void ledger(InputStream from) throws IOException {
+        Path directory = Launchers.ledgerDirectory(restored());
+        Path beside = Files.createDirectories(directory.resolve("restore"));
+        Path copy = beside.resolve(PartNames.LEDGER);
+        try {
+            Files.copy(from, copy, StandardCopyOption.REPLACE_EXISTING);
+            Books.merge(directory, beside);
+        } finally {
+            for (String part : List.of("-wal", "-shm", "")) Files.deleteIfExists(Path.of(copy + part));
+            Files.deleteIfExists(beside);
+        }
+    }
+
+    private Settings restored() throws IOException {
+        if (settings == null) throw new IOException("the backup contains no settings for node " + node.name());
+        return settings;
+    }
+
+    private HomeRestore homes() throws IOException, InterruptedException {
+        if (homes != null) return homes;
+        Settings here = restored();
+        HomeLocations locations = HomeSide.storedLocations(here);
+        Accounts accounts = StoredUsers.accounts(StateDirectory.STORE.in(here));
+        launchers = Launchers.begin(Optional.empty(), here, Launchers.uids(here));
+        launchers.giveUpRoot(here);
+        launcher = launchers.launcher();
+        HomeFiles files = launcher.homes().orElseThrow();
+        Set<Owner> inUse = new HashSet<>(hasSessions ? files.present() : List.of());
+        // A directory on this machine is not the user's home if the home is on one of the other nodes.
+        inUse.removeIf(owner -> locations.of(owner).filter(others::contains).isPresent());
+        homes = new HomeRestore(
+                files, new RestoredOwners(launcher.copies(), accounts, made), survey.choose(locations), inUse);
+        return homes;
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (launcher != null) launcher.close();
+        if (launchers != null) launchers.close();
+    }
+}

@@ -1,0 +1,98 @@
+package org.carrel.feature.courses;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.carrel.domain.app.App;
+import org.carrel.domain.app.AppId;
+import org.carrel.feature.courses.model.Course;
+import org.carrel.feature.courses.model.Meeting;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.session.HistoryQuery;
+import org.carrel.domain.session.PageError;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.session.SessionState;
+import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.Principal;
+import org.carrel.cluster.History;
+import org.carrel.session.PageErrors;
+
+/// Who came to a meeting, by the sessions that run and those that machines remember.
+/// @param sessions by their owners, then by their beginning
+/// @param silent   machines that didn't tell
+public record CourseAttendance(
+        Meeting meeting, List<Session> sessions, List<Owner> waiting, List<Owner> absent, Set<NodeName> silent) {
+
+    public static CourseAttendance of(Course course, Meeting meeting, Courses courses, History history)
+            throws InterruptedException {
+        List<App> apps = courses.apps(course);
+        Set<Owner> members = courses.people().get().stream()
+                .filter(it -> course.includes(it)
+                        && apps.stream().anyMatch(app -> app.audience().includes(it)))
+                .map(Principal::user)
+                .collect(Collectors.toSet());
+        Map<SessionId, Session> known = new HashMap<>(history.views().current().sessions());
+        Set<NodeName> silent = new HashSet<>();
+        for (AppId app : course.apps()) {
+            History.Found ended = history.search(endedSince(meeting, app), _ -> true, Integer.MAX_VALUE);
+            ended.sessions().forEach(it -> known.put(it.id(), it));
+            silent.addAll(ended.silent());
+        }
+        List<Session> sessions = known.values().stream()
+                .filter(it -> course.isOwn(it.key(), members) && meeting.overlaps(new Meeting(it.since(), endOf(it))))
+                .sorted(Comparator.comparing(Session::owner).thenComparing(Session::since))
+                .toList();
+        List<Owner> waiting = courses.inLine().get().stream()
+                .filter(key -> meeting.isOpen(courses.time().instant()) && course.isOwn(key, members))
+                .map(SessionKey::owner)
+                .distinct()
+                .sorted()
+                .toList();
+        Set<Owner> absent = new TreeSet<>(members);
+        sessions.forEach(it -> absent.remove(it.owner()));
+        waiting.forEach(absent::remove);
+        return new CourseAttendance(meeting, sessions, waiting, List.copyOf(absent), silent);
+    }
+
+    /// What broke afterwards is no matter of the course.
+    public List<Session> broken(PageErrors pageErrors) {
+        return sessions.stream()
+                .filter(it -> endedByFault(it)
+                        || pageErrors.of(it.id()).filter(this::isDuringMeeting).isPresent())
+                .toList();
+    }
+
+    private boolean endedByFault(Session session) {
+        return session.state() instanceof SessionState.Ended(var end, var at)
+                && end.isFault()
+                && at.isBefore(meeting.until());
+    }
+
+    private boolean isDuringMeeting(PageError error) {
+        return error.first().isBefore(meeting.until()) && !error.last().isBefore(meeting.from());
+    }
+
+    private static HistoryQuery endedSince(Meeting meeting, AppId app) {
+        return new HistoryQuery(
+                Optional.empty(),
+                Optional.of(app),
+                Optional.empty(),
+                meeting.from(),
+                HistoryQuery.LATEST,
+                meeting.until(),
+                HistoryQuery.MOST);
+    }
+
+    private static Instant endOf(Session session) {
+        return session.state() instanceof SessionState.Ended ended ? ended.at() : HistoryQuery.LATEST;
+    }
+}

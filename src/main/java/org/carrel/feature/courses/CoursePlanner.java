@@ -1,0 +1,215 @@
+package org.carrel.feature.courses;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.carrel.domain.app.App;
+import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Selection;
+import org.carrel.feature.courses.model.Course;
+import org.carrel.feature.courses.model.Forecast;
+import org.carrel.feature.courses.model.Forecast.Finding;
+import org.carrel.feature.courses.model.Forecast.Kind;
+import org.carrel.feature.courses.model.Meeting;
+import org.carrel.feature.courses.model.TrialPlacement;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.machine.Resources;
+import org.carrel.domain.placement.HomeLocation;
+import org.carrel.domain.placement.KnownNode;
+import org.carrel.domain.placement.KnownNodes;
+import org.carrel.domain.placement.PlacementRequest;
+import org.carrel.domain.session.End;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.session.SessionState;
+import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.Owner.Role;
+import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.UserId;
+import org.carrel.cluster.view.View;
+
+/// Says whether the machines will hold a course's next meeting, and what is in the way. One is made for one look: it
+/// keeps machines, people and courses as they were then.
+public final class CoursePlanner {
+    private static final int RESERVE_STEP = 5;
+
+    private final Courses courses;
+    private final List<Course> all;
+    private final List<Principal> people;
+    private final KnownNodes nodes;
+    private final View view;
+    private final Instant now;
+
+    public CoursePlanner(Courses courses, View view) {
+        this.courses = courses;
+        this.all = courses.all();
+        this.people = courses.people().get();
+        this.nodes = courses.nodes().get();
+        this.view = view;
+        this.now = courses.time().instant();
+    }
+
+    /// @return empty when all its meetings are over
+    public Optional<Forecast> forecast(Course course) {
+        return course.schedule().coming(now).map(meeting -> forecast(course, meeting));
+    }
+
+    private Forecast forecast(Course course, Meeting meeting) {
+        List<Course> beside = beside(course, meeting);
+        List<Session> staying = staying(together(beside, course), meeting);
+        Unplaced unplaced = trial(course, beside, staying);
+        CourseRules rules = new CourseRules(courses, course, members(course), beside);
+        int places = Math.min(course.people() - unplaced.people(), rules.places());
+        List<Finding> findings = new ArrayList<>(rules.findings());
+        course.apps().stream()
+                .filter(this::failedLast)
+                .flatMap(app -> courses.catalog().find(app).stream())
+                .forEach(it -> findings.add(new Finding(Kind.FAILING, it.app().title(), 0)));
+        if (unplaced.people() == 0) return new Forecast(meeting, places, Resources.NONE, Optional.empty(), findings);
+        Optional<Integer> enough = Stream.iterate(
+                        course.reserve() - RESERVE_STEP, it -> it >= Course.RESERVE_LEAST, it -> it - RESERVE_STEP)
+                .filter(percent ->
+                        trial(course.reserving(percent), beside, staying).people() == 0)
+                .findFirst();
+        findings.addAll(ofMachines(unplaced));
+        beside.forEach(other -> findings.add(new Finding(Kind.OVERLAP, other.title(), other.people())));
+        int others = (int)
+                staying.stream().filter(it -> it.owner() instanceof UserId).count();
+        if (others > 0) findings.add(new Finding(Kind.STAYING, "", others));
+        Resources lacking =
+                unplaced.sessions().stream().map(PlacementRequest::demand).reduce(Resources.NONE, Resources::plus);
+        return new Forecast(meeting, places, lacking, enough, findings);
+    }
+
+    /// Of the starts that are still known and have come to an outcome, those of warm sessions too.
+    private boolean failedLast(AppId app) {
+        return view.withinReach()
+                .filter(it -> it.app().equals(app))
+                .filter(it -> it.state() instanceof SessionState.Ready || it.state() instanceof SessionState.Ended)
+                .max(Comparator.comparing(Session::since))
+                .filter(it -> it.state() instanceof SessionState.Ended(End.Failed _, var _))
+                .isPresent();
+    }
+
+    /// The others at its most crowded moment: two that follow each other during it don't need room together.
+    private List<Course> beside(Course course, Meeting meeting) {
+        Map<Course, Meeting> others = new LinkedHashMap<>();
+        for (Course other : all)
+            if (!other.id().equals(course.id()))
+                other.schedule()
+                        .coming(meeting.from())
+                        .filter(meeting::overlaps)
+                        .ifPresent(it -> others.put(other, it));
+        return others.values().stream()
+                .map(begun -> others.entrySet().stream()
+                        .filter(it -> it.getValue().overlaps(begun)
+                                && !it.getValue().from().isAfter(begun.from()))
+                        .map(Map.Entry::getKey)
+                        .toList())
+                .max(Comparator.comparingInt(
+                        crowd -> crowd.stream().mapToInt(Course::people).sum()))
+                .orElse(List.of());
+    }
+
+    /// Services, and what can't have been stopped as idle by then. Warm sessions give way, and those of the courses'
+    /// own people are placed anew.
+    private List<Session> staying(List<Course> together, Meeting meeting) {
+        Stream<Session> others = view.withinReach()
+                .filter(it -> it.state().isLive() && !it.owner().is(Role.WARM));
+        for (Course course : together) {
+            Set<Owner> members = members(course).stream().map(Principal::user).collect(Collectors.toSet());
+            others = others.filter(it -> !course.isOwn(it.key(), members)
+                    && !(it.owner().is(Role.SHARED) && course.apps().contains(it.app())));
+        }
+        return others.filter(it -> !it.demand().equals(Resources.NONE) && mayLast(it, meeting.from()))
+                .toList();
+    }
+
+    private boolean mayLast(Session session, Instant until) {
+        return session.owner().is(Role.ITSELF)
+                || courses.catalog()
+                        .find(session.app())
+                        .flatMap(entry -> courses.catalog()
+                                .allowance(entry.app(), session.owner())
+                                .idle()
+                                .after())
+                        .filter(idle -> idle.compareTo(Duration.between(now, until)) < 0)
+                        .isEmpty();
+    }
+
+    private record Unplaced(int people, List<PlacementRequest> sessions) {}
+
+    /// The others come first: none of two that don't fit together is told that all is well.
+    private Unplaced trial(Course course, List<Course> beside, List<Session> staying) {
+        TrialPlacement trial = new TrialPlacement(nodes, staying);
+        List<Course> together = together(beside, course);
+        for (Course other : beside) place(other, together, trial);
+        return place(course, together, trial);
+    }
+
+    private Unplaced place(Course course, List<Course> together, TrialPlacement trial) {
+        List<App> apps = courses.apps(course).stream()
+                .map(app -> Course.prepared(app, together).chosen(Selection.NONE))
+                .toList();
+        List<Principal> members = members(course);
+        List<PlacementRequest> lacking = new ArrayList<>();
+        int placed = 0;
+        for (int i = 0; i < course.people(); i++) {
+            Owner person = i < members.size() ? members.get(i).user() : Owner.Unnamed.ANYBODY;
+            if (trial.place(sessions(apps, person, placed))) placed++;
+            else lacking.addAll(sessions(apps, person, i));
+        }
+        return new Unplaced(course.people() - placed, lacking);
+    }
+
+    /// @param before people who came earlier: who finds a seat beside them needs no session
+    private List<PlacementRequest> sessions(List<App> apps, Owner person, int before) {
+        return apps.stream()
+                .filter(app -> before % app.launching().seats() == 0)
+                .map(app -> {
+                    SessionKey key = new SessionKey(person, app.id(), SessionKey.DEFAULT_NAME);
+                    return PlacementRequest.of(key, app.demand())
+                            .needing(app.needs())
+                            .with(courses.homes().apply(key));
+                })
+                .toList();
+    }
+
+    private List<Finding> ofMachines(Unplaced unplaced) {
+        List<Finding> findings = new ArrayList<>();
+        for (KnownNode node : nodes.members()) {
+            if (!node.runsSessions()) continue;
+            String name = node.name().value();
+            int most = node.load().capacity().sessions();
+            if (!node.isUp()) findings.add(new Finding(Kind.SILENT, name, 0));
+            else if (node.draining()) findings.add(new Finding(Kind.DRAINED, name, 0));
+            else if (unplaced.sessions().stream().anyMatch(it -> node.load().weightFor(it.demand()) == most))
+                findings.add(new Finding(Kind.NODE_LIMIT, name, most));
+            Optional<NodeName> here = Optional.of(node.name());
+            int bound = (int) unplaced.sessions().stream()
+                    .filter(it -> it.home() instanceof HomeLocation.Local local
+                            && local.node().equals(here))
+                    .map(it -> it.key().owner())
+                    .distinct()
+                    .count();
+            if (bound > 0 && nodes.members().size() > 1) findings.add(new Finding(Kind.HOMES, name, bound));
+        }
+        return findings;
+    }
+
+    private List<Principal> members(Course course) {
+        return people.stream().filter(course::includes).toList();
+    }
+
+    private static List<Course> together(List<Course> beside, Course course) {
+        return Stream.concat(beside.stream(), Stream.of(course)).toList();
+    }
+}

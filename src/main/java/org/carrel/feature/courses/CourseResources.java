@@ -1,0 +1,169 @@
+package org.carrel.feature.courses;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.carrel.base.audit.Audit;
+import org.carrel.base.audit.Audit.Entry;
+import org.carrel.base.audit.Audit.What;
+import org.carrel.base.http.Answer;
+import org.carrel.base.json.Items;
+import org.carrel.base.json.Json;
+import org.carrel.cluster.History;
+import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.app.App;
+import org.carrel.domain.app.AppId;
+import org.carrel.feature.courses.model.Course;
+import org.carrel.feature.courses.model.Meeting;
+import org.carrel.web.api.ApiWords;
+import org.carrel.web.rest.ApiCall;
+import org.carrel.web.rest.Route;
+import org.carrel.web.rest.Route.Parameter.Type;
+import org.carrel.web.rest.Route.Shape;
+
+/// Courses, for administrators and for whoever manages all their apps. For others they don't exist.
+public final class CourseResources {
+    private static final String ONE = ApiWords.COURSES + "/{id}";
+    private static final String NONE = "the course does not exist, or you do not manage the course's apps";
+    private static final String FIXED = "the course cannot be changed: either the course is defined"
+            + " in the settings file, or this node is not a gateway";
+
+    private final Courses courses;
+    private final History history;
+    private final CourseMapper mapper;
+    private final Audit audit;
+
+    public CourseResources(Courses courses, History history, CourseMapper mapper, Audit audit) {
+        this.courses = courses;
+        this.history = history;
+        this.mapper = mapper;
+        this.audit = audit;
+    }
+
+    public List<Route> routes() {
+        return List.of(
+                Route.get(
+                                ApiWords.COURSES,
+                                "listCourses",
+                                "List your courses, and show whether the cluster has enough capacity for each course")
+                        .to(AccessRule.USE)
+                        .answers(
+                                200,
+                                new Shape.ListOf(CourseInfo.class),
+                                "the response lists the courses, sorted by the time of their next meeting")
+                        .by(call -> ApiCall.json(
+                                200, new Items<>(mapper.infos(managed(call).toList())))),
+                Route.get(
+                                ApiWords.COURSE_OPTIONS,
+                                "courseOptions",
+                                "List the apps and groups that you can use in a course")
+                        .to(AccessRule.USE)
+                        .answers(
+                                200,
+                                new Shape.Record(CourseOptions.class),
+                                "the response lists the apps and groups that you can use."
+                                        + " The lists are empty if you do not manage any app")
+                        .by(call -> ApiCall.json(200, mapper.options(call.asker()))),
+                Route.post(ApiWords.COURSES, "planCourse", "Schedule a course")
+                        .to(AccessRule.USE)
+                        .takes(CourseRequest.class)
+                        .answers(
+                                201,
+                                new Shape.Record(CourseInfo.class),
+                                "the course was created; all nodes receive the course within seconds")
+                        .fails(409, "this node does not have the gateway role")
+                        .by(call -> save(call, 201, UUID.randomUUID().toString())),
+                Route.post(ONE, "changeCourse", "Replace the schedule of a course")
+                        .to(AccessRule.USE)
+                        .takes(CourseRequest.class)
+                        .answers(200, new Shape.Record(CourseInfo.class), "the updated course")
+                        .fails(404, NONE)
+                        .fails(409, FIXED)
+                        .by(call -> save(call, 200, named(call).id())),
+                Route.delete(ONE, "deleteCourse", "Delete a course; the sessions of its participants keep running")
+                        .to(AccessRule.USE)
+                        .answers(204, new Shape.Nothing(), "the course was deleted")
+                        .fails(404, NONE)
+                        .fails(409, FIXED)
+                        .by(this::delete),
+                Route.get(
+                                ONE + "/attendance",
+                                "attendance",
+                                "Show who attended a course meeting and which sessions"
+                                        + " failed. Only meetings from the last month are available")
+                        .to(AccessRule.USE)
+                        .parameter(
+                                "week",
+                                Type.WHOLE_NUMBER,
+                                "select a course meeting by its number. The default is 1, the first meeting")
+                        .answers(
+                                200,
+                                new Shape.Record(AttendanceInfo.class),
+                                "the response lists the participants of the meeting and their sessions")
+                        .fails(404, NONE)
+                        .by(this::attendance));
+    }
+
+    private Answer save(ApiCall call, int status, String id) throws IOException, InterruptedException {
+        Course course;
+        try {
+            course = call.body(CourseRequest.class).course(id);
+            List<AppId> own = courses.appsOf(call.asker()).stream().map(App::id).toList();
+            for (AppId app : course.apps())
+                if (!own.contains(app))
+                    throw call.refuse(
+                            403,
+                            "you are not a manager of the app " + app
+                                    + "; ask an administrator to add you to the app's `managers` setting");
+            courses.book().put(changeable(call, course));
+        } catch (IllegalArgumentException senseless) {
+            throw call.refuse(400, String.valueOf(senseless.getMessage()));
+        }
+        note(call, course, Json.text(CourseRequest.of(course)));
+        return ApiCall.json(status, mapper.infos(List.of(course)).getFirst());
+    }
+
+    private Answer delete(ApiCall call) throws IOException, InterruptedException {
+        Course course = changeable(call, named(call));
+        courses.book().delete(course);
+        note(call, course, "");
+        return Answer.empty(204);
+    }
+
+    private Answer attendance(ApiCall call) throws InterruptedException {
+        Course course = named(call);
+        List<Meeting> meetings = course.schedule().meetings().toList();
+        Meeting meeting = meetings.get(call.number("week", 1, 1, meetings.size()) - 1);
+        return ApiCall.json(200, mapper.info(CourseAttendance.of(course, meeting, courses, history), call));
+    }
+
+    private Stream<Course> managed(ApiCall call) {
+        return courses.all().stream().filter(it -> courses.isManagedBy(it, call.asker()));
+    }
+
+    private Course named(ApiCall call) {
+        return managed(call)
+                .filter(it -> it.id().equals(call.name("id")))
+                .findFirst()
+                .orElseThrow(() -> call.refuse(404, "course not found; see " + ApiWords.COURSES + " for your courses"));
+    }
+
+    private Course changeable(ApiCall call, Course course) {
+        if (Courses.isOfSettings(course))
+            throw call.refuse(
+                    409,
+                    "this course is defined in the settings file; to change"
+                            + " the course, edit the app's warm.calendar setting");
+        if (!courses.isHeard().getAsBoolean())
+            throw call.refuse(409, "this node does not have the gateway role; schedule the course on a gateway node");
+        return course;
+    }
+
+    private void note(ApiCall call, Course course, String plan) {
+        audit.note(Entry.of(What.COURSE, call.asker().user(), Entry.OK)
+                .with("course", course.id())
+                .with("plan", plan)
+                .asked(call.head()));
+    }
+}

@@ -1,0 +1,108 @@
+package org.carrel.feature.courses.model;
+
+import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
+import org.carrel.domain.app.AppId;
+import org.carrel.domain.replication.ChangeCounts;
+import org.carrel.domain.replication.Latest;
+import org.carrel.domain.replication.LegacyRevision;
+
+/// A [Course] in the replicated store. Each field is merged separately. The names of the components are a
+/// storage format.
+/// @param deleted is final, and wins over any concurrent change
+public record CourseRecord(
+        Latest<String> title,
+        Latest<List<String>> groups,
+        Latest<List<AppId>> apps,
+        Latest<Integer> people,
+        Latest<Times> times,
+        Latest<Boolean> warm,
+        Latest<Integer> reserve,
+        boolean deleted,
+        ChangeCounts changes) {
+
+    /// the only part in `changes`
+    public static final String PLAN = "plan";
+
+    /// Every course starts from this record, which is not a valid course itself.
+    public static final CourseRecord EMPTY = new CourseRecord(
+            Latest.initial(""),
+            Latest.initial(List.of()),
+            Latest.initial(List.of()),
+            Latest.initial(0),
+            Latest.initial(new Times(LocalDateTime.of(1970, 1, 1, 0, 0), "UTC", Duration.ZERO, 0)),
+            Latest.initial(false),
+            Latest.initial(0),
+            false,
+            ChangeCounts.NONE);
+
+    /// A [Schedule] in a form that keeps its time zone in JSON.
+    public record Times(LocalDateTime first, String zone, Duration length, int weeks) {
+        public static Times of(Schedule schedule) {
+            return new Times(
+                    schedule.first().toLocalDateTime(),
+                    schedule.first().getZone().getId(),
+                    schedule.length(),
+                    schedule.weeks());
+        }
+
+        Schedule schedule() {
+            return new Schedule(first.atZone(ZoneId.of(zone)), length, weeks);
+        }
+    }
+
+    /// @return empty if the course was deleted
+    public Optional<Course> course(String id) {
+        if (deleted) return Optional.empty();
+        return Optional.of(new Course(
+                id,
+                title.value(),
+                groups.value(),
+                apps.value(),
+                people.value(),
+                times.value().schedule(),
+                warm.value(),
+                reserve.value()));
+    }
+
+    /// Changes only the fields that differ.
+    /// @param by the store's writer
+    public CourseRecord set(Course course, String by) {
+        LegacyRevision above = changes.revisionOf(PLAN);
+        CourseRecord next = new CourseRecord(
+                above.set(title, course.title(), by),
+                above.set(groups, course.groups(), by),
+                above.set(apps, course.apps(), by),
+                above.set(people, course.people(), by),
+                above.set(times, Times.of(course.schedule()), by),
+                above.set(warm, course.warm(), by),
+                above.set(reserve, course.reserve(), by),
+                deleted,
+                changes);
+        return next.equals(this) ? this : next.with(deleted, changes.increment(PLAN, by));
+    }
+
+    public CourseRecord delete(String by) {
+        return deleted ? this : with(true, changes.increment(PLAN, by));
+    }
+
+    public CourseRecord with(boolean deleted, ChangeCounts changes) {
+        return new CourseRecord(title, groups, apps, people, times, warm, reserve, deleted, changes);
+    }
+
+    public CourseRecord merged(CourseRecord other) {
+        return new CourseRecord(
+                title.merged(other.title),
+                groups.merged(other.groups),
+                apps.merged(other.apps),
+                people.merged(other.people),
+                times.merged(other.times),
+                warm.merged(other.warm),
+                reserve.merged(other.reserve),
+                deleted || other.deleted,
+                changes.merged(other.changes));
+    }
+}

@@ -1,0 +1,203 @@
+package org.carrel.feature.homes.cli;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.carrel.base.json.Json;
+import org.carrel.cli.CommandEnvironment;
+import org.carrel.cli.Exit;
+import org.carrel.cli.Failure;
+import org.carrel.cli.Formatting;
+import org.carrel.cli.ServerOptions;
+import org.carrel.feature.homes.web.HomeInfo;
+import org.carrel.feature.homes.web.HomeMoveRequest;
+import org.carrel.web.api.ApiClient;
+import org.carrel.web.api.ApiWords;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `carrel home [USER]`, `carrel home move USER NODE` and `carrel home restore USER`
+@Command(
+        name = "home",
+        description = {
+            "Show, move or restore users' home directories.",
+            "Use this command when the nodes do not share home directories."
+                    + " `move` copies a home directory to another node and verifies the"
+                    + " copy. The user's sessions then run on the new node.",
+            "If a node has failed, `restore` switches a user to another"
+                    + " node that has a replica of their home directory."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  carrel home",
+            "  carrel home ada",
+            "  carrel home move ada n2",
+            "  carrel home restore ada",
+            "  carrel home restore --of n3",
+            "",
+            "After a move, the old node keeps its copy of the home"
+                    + " directory and renames the copy to .aside.USER.TIME."
+        })
+public final class HomeCommand implements Callable<Integer> {
+    private final CommandEnvironment environment;
+
+    @Mixin
+    ServerOptions server = new ServerOptions();
+
+    @Option(
+            names = "--of",
+            paramLabel = "NODE",
+            description = "Restore every home directory that is stored on NODE. Use only with `restore`.")
+    Optional<String> of = Optional.empty();
+
+    @Parameters(
+            paramLabel = "[USER | move USER NODE | restore USER]",
+            arity = "0..3",
+            description = "Name of the user whose home directory you want to show, move or"
+                    + " restore. Without arguments, the command lists all home directories.")
+    List<String> words = List.of();
+
+    @Option(
+            names = "--without-files",
+            description = "With `move`, give the user an empty home directory instead of copying"
+                    + " their files. Use this option when the old node is permanently gone.")
+    boolean withoutFiles;
+
+    @Option(names = "--yes", description = "Skip the confirmation prompt.")
+    boolean yes;
+
+    public HomeCommand(CommandEnvironment environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Integer call() throws IOException, Failure, InterruptedException {
+        ApiClient client = server.client(environment);
+        HomeCopies copies = new HomeCopies(environment, client, server.json);
+        if (words.size() == 1 && words.getFirst().equals("restore") && of.isPresent())
+            return copies.restore(copies.ofNode(of.get()), yes);
+        if (of.isPresent())
+            throw new Failure(Exit.USAGE, "--of can only be used like this: carrel home restore --of NODE");
+        if (words.isEmpty()) return list(client);
+        if (words.size() == 1) return show(client.get(path(words.getFirst()), HomeInfo.class));
+        if (words.size() == 3 && words.getFirst().equals("move")) return move(client, words.get(1), words.get(2));
+        if (words.size() == 2 && words.getFirst().equals("restore"))
+            return copies.restore(List.of(client.get(path(words.get(1)), HomeInfo.class)), yes);
+        throw new Failure(
+                Exit.USAGE,
+                "Invalid arguments. Use one of: carrel home, carrel home USER,"
+                        + " carrel home move USER NODE, carrel home restore USER");
+    }
+
+    private static String path(String user) throws Failure {
+        if (!user.matches("[a-z0-9_][a-z0-9_.@-]{0,63}"))
+            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(user) + "\" is not a valid user name.");
+        return ApiWords.HOMES + "/" + user;
+    }
+
+    private int list(ApiClient client) throws IOException {
+        List<HomeInfo> homes = client.list(ApiWords.HOMES, HomeInfo.class);
+        if (server.json) environment.out().println(Json.pretty(Map.of("items", homes)));
+        else if (homes.isEmpty())
+            environment
+                    .err()
+                    .println(
+                            "No home directories to list. Either no user has one yet, or the nodes use shared storage.");
+        else
+            Formatting.table(
+                            List.of("USER", "NODE", "COPY"),
+                            homes.stream()
+                                    .map(home -> List.of(
+                                            Formatting.clean(home.user()),
+                                            Formatting.clean(Objects.requireNonNullElse(home.node(), "-")),
+                                            HomeCopies.newest(home).orElse("-")))
+                                    .toList(),
+                            environment.colours())
+                    .forEach(environment.out()::println);
+        return Exit.OK.code();
+    }
+
+    private int show(HomeInfo home) {
+        environment.out().println(server.json ? Json.pretty(home) : sentence(home));
+        return Exit.OK.code();
+    }
+
+    private static String sentence(HomeInfo home) {
+        String user = Formatting.clean(home.user());
+        if (home.node() == null) return user + " has no home directory yet, or the nodes use shared storage.";
+        String copy =
+                HomeCopies.newest(home).map(it -> ", with a replica on " + it).orElse("");
+        String returned = home.returnedFrom() == null || home.returnedIn() == null
+                ? ""
+                : " The old node " + Formatting.clean(home.returnedFrom())
+                        + " is back online. Some of its files differed from the restored"
+                        + " files. The old node's versions are saved in the folder \""
+                        + Formatting.clean(home.returnedIn()) + "\" in the home directory.";
+        return "The home directory of " + user + " is on " + Formatting.clean(home.node()) + copy + "." + returned;
+    }
+
+    private int move(ApiClient client, String user, String to) throws IOException, Failure, InterruptedException {
+        String question = "Give " + Formatting.clean(user) + " an empty home directory on node " + Formatting.clean(to)
+                + " without copying their files? [y/N] ";
+        if (withoutFiles && environment.terminal() && !yes && !isYes(question))
+            throw new Failure(Exit.FAILED, "Canceled. The home directory was not moved.");
+        HomeInfo home = client.post(path(user) + "/move", new HomeMoveRequest(to, !withoutFiles), HomeInfo.class);
+        if (withoutFiles && !environment.terminal() && !yes)
+            environment
+                    .err()
+                    .println("The files of " + Formatting.clean(user) + " were not copied"
+                            + (home.moveFrom() == null ? "" : " from " + Formatting.clean(home.moveFrom()))
+                            + ", and the new home directory is empty. Use --yes to suppress this warning.");
+        String said = "";
+        while (state(home).equals("copying")) {
+            String now = "Copying: " + bytes(home) + ".";
+            if (!now.equals(said) && !server.json) environment.err().println(now);
+            said = now;
+            TimeUnit.MILLISECONDS.sleep(500);
+            home = client.get(path(user), HomeInfo.class);
+        }
+        if (server.json) environment.out().println(Json.pretty(home));
+        if (!state(home).equals("done"))
+            throw new Failure(
+                    Exit.FAILED,
+                    "The home directory was not moved: "
+                            + Formatting.clean(
+                                    Objects.requireNonNullElse(home.moveProblem(), "no reason was reported")));
+        if (!server.json)
+            environment
+                    .out()
+                    .println("The home directory of " + Formatting.clean(user) + " is now on " + Formatting.clean(to)
+                            + " (" + bytes(home) + ").");
+        return Exit.OK.code();
+    }
+
+    private static String state(HomeInfo home) throws Failure {
+        String state = home.moveState();
+        if (state == null)
+            throw new Failure(
+                    Exit.FAILED,
+                    "Could not get the status of the home directory move. To check the result, run: carrel home "
+                            + home.user());
+        return state;
+    }
+
+    private static String bytes(HomeInfo home) {
+        return Formatting.bytes(Objects.requireNonNullElse(home.moveBytes(), 0L));
+    }
+
+    private boolean isYes(String question) {
+        return environment
+                .ask()
+                .apply(question)
+                .map(String::strip)
+                .filter(answer -> answer.equalsIgnoreCase("y") || answer.equalsIgnoreCase("yes"))
+                .isPresent();
+    }
+}

@@ -1,0 +1,95 @@
+package org.carrel.feature.homes.model;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.Lineage;
+import org.carrel.domain.home.StoredCopy;
+import org.carrel.domain.home.StoredCopy.Content;
+import org.carrel.domain.machine.NodeName;
+
+/// Decides, on a home's node, whether the home or one of its replicas is the better copy. A missing, empty or older
+/// home is never replicated.
+///
+/// @param replicas     the replicas on the nodes that responded, including this node
+/// @param isInUse      a session works with the home, so the home cannot be replaced now
+/// @param allResponded no other node can have a replica
+public record HomeCheck(NodeName node, StoredCopy home, List<Replica> replicas, boolean isInUse, boolean allResponded) {
+    /// @param holder the node that stores the replica
+    /// @param source the node that sent it
+    public record Replica(NodeName holder, NodeName source, Instant at, HomeLabel label, boolean isEmpty) {
+        private long generation() {
+            return label.lineage().map(Lineage::generation).orElse(0L);
+        }
+    }
+
+    public sealed interface Verdict {
+        /// Sessions can use the home, and it can be replicated.
+        record Good() implements Verdict {}
+
+        /// Sessions can use the home, but it must not replace a replica.
+        record DoNotReplicate() implements Verdict {}
+
+        /// The replica on this node must become the home before a session starts.
+        record Recover(NodeName holder) implements Verdict {}
+
+        /// The home is missing, and a node that did not respond may have its replica. No session may start.
+        record Wait() implements Verdict {}
+
+        /// The home is missing and has no replica. The next session starts with an empty home.
+        record Lost() implements Verdict {}
+    }
+
+    public HomeCheck {
+        replicas = List.copyOf(replicas);
+    }
+
+    public Verdict verdict() {
+        Optional<Replica> better = replicas.stream()
+                .filter(this::isBetter)
+                .max(Comparator.comparingLong(Replica::generation)
+                        .thenComparing(Replica::at)
+                        .thenComparing(replica -> replica.holder().value()));
+        // An older home that is in use has new work. It is replicated, and the other replica is returned to the user.
+        if (isInUse && home.content() == Content.FILES) return new Verdict.Good();
+        if (better.isPresent() && !isInUse)
+            return new Verdict.Recover(better.get().holder());
+        if (!home.exists()) {
+            if (isInUse) return new Verdict.DoNotReplicate();
+            return allResponded ? new Verdict.Lost() : new Verdict.Wait();
+        }
+        boolean wouldEraseFiles = home.content() == Content.EMPTY
+                && replicas.stream()
+                        .anyMatch(replica ->
+                                !replica.isEmpty() && !replica.label().divergesFrom(home.label()));
+        return wouldEraseFiles ? new Verdict.DoNotReplicate() : new Verdict.Good();
+    }
+
+    private boolean isBetter(Replica replica) {
+        // An unlabeled replica is on a node with an earlier version, which says neither its age nor its content.
+        if (replica.label().equals(HomeLabel.NONE)) return !home.exists();
+        return switch (home.content()) {
+            case MISSING -> true;
+            case EMPTY ->
+                !replica.isEmpty() && (isOfThisHome(replica) || replica.source().equals(node));
+            case FILES -> !replica.isEmpty() && (replica.label().isNewerThan(home.label()) || wasReplaced(replica));
+        };
+    }
+
+    private boolean isOfThisHome(Replica replica) {
+        return replica.label()
+                .lineage()
+                .map(Lineage::home)
+                .equals(home.label().lineage().map(Lineage::home));
+    }
+
+    /// Whether this node replicated another home before, and now has a directory without any history in its place. A
+    /// backup from an earlier version of Carrel leads to this.
+    private boolean wasReplaced(Replica replica) {
+        return replica.source().equals(node)
+                && replica.generation() > 0
+                && home.label().lineage().map(Lineage::generation).orElse(0L) == 0;
+    }
+}

@@ -1,0 +1,104 @@
+package org.carrel.feature.homes.service;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.Optional;
+
+/// Bytes from one thread to another, at most `CAPACITY` under way; whoever writes more waits. Unlike the pipes of
+/// `java.io`, whoever reads gets what is there at once and can wait for a limited time.
+final class BytePipe implements AutoCloseable {
+    static final int CAPACITY = 1 << 20;
+
+    private final byte[] ring = new byte[CAPACITY];
+    private int first;
+    private int size;
+    private boolean closed;
+
+    /// @throws IOException when it is closed
+    synchronized void write(byte[] bytes, int offset, int length) throws IOException {
+        int done = 0;
+        while (done < length) {
+            while (size == CAPACITY && !closed) await(0);
+            if (closed) throw new IOException("the receiver closed the transfer");
+            int at = (first + size) % CAPACITY;
+            int now = Math.min(length - done, Math.min(CAPACITY - size, CAPACITY - at));
+            System.arraycopy(bytes, offset + done, ring, at, now);
+            size += now;
+            done += now;
+            notifyAll();
+        }
+    }
+
+    /// @return what is there, at least one byte; nothing when none came in time; empty at the end
+    synchronized Optional<byte[]> read(int most, Duration patience) throws IOException {
+        long deadline = System.nanoTime() + patience.toNanos();
+        while (size == 0 && !closed) {
+            long left = Duration.ofNanos(deadline - System.nanoTime()).toMillis();
+            if (left <= 0) return Optional.of(new byte[0]);
+            await(left);
+        }
+        if (size == 0) return Optional.empty();
+        byte[] read = new byte[Math.min(most, size)];
+        int upToEnd = Math.min(read.length, CAPACITY - first);
+        System.arraycopy(ring, first, read, 0, upToEnd);
+        System.arraycopy(ring, 0, read, upToEnd, read.length - upToEnd);
+        first = (first + read.length) % CAPACITY;
+        size -= read.length;
+        notifyAll();
+        return Optional.of(read);
+    }
+
+    /// @param millis 0: until something happens
+    private void await(long millis) throws IOException {
+        try {
+            wait(millis);
+        } catch (InterruptedException givenUp) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the transfer was canceled");
+        }
+    }
+
+    /// What was written before can still be read.
+    @Override
+    public synchronized void close() {
+        closed = true;
+        notifyAll();
+    }
+
+    InputStream input() {
+        return new InputStream() {
+            @Override
+            public int read() throws IOException {
+                byte[] one = new byte[1];
+                return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+            }
+
+            @Override
+            public int read(byte[] into, int offset, int length) throws IOException {
+                if (length == 0) return 0;
+                Optional<byte[]> read = BytePipe.this.read(length, Duration.ofDays(1));
+                if (read.isEmpty()) return -1;
+                System.arraycopy(read.get(), 0, into, offset, read.get().length);
+                return read.get().length;
+            }
+        };
+    }
+
+    /// Closing it doesn't close the pipe: whoever owns that knows whether all has gone well.
+    OutputStream output() {
+        return new OutputStream() {
+            @Override
+            public void write(int one) throws IOException {
+                write(new byte[] {(byte) one}, 0, 1);
+            }
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                BytePipe.this.write(bytes, offset, length);
+            }
+        };
+    }
+}

@@ -1,0 +1,109 @@
+package org.carrel.feature.homes.service;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.carrel.domain.home.StoredCopy;
+import org.carrel.domain.placement.HomeLocations.Entry;
+import org.carrel.domain.user.Owner;
+
+/// Holds back the sessions of a user until this node has compared the user's home with its replicas. Without this, a
+/// node with a new disk or an old backup would start a session with the wrong files.
+///
+/// The gate is open unless a `Replicator` runs, because nothing could be recovered then.
+final class HomeGate {
+    /// Shorter than a placement's lock lasts. The placement asks again.
+    private static final Duration TIMEOUT = Duration.ofMillis(1500);
+
+    private final HomeRegistry registry;
+    private final Map<Owner, Result> results = new ConcurrentHashMap<>();
+    private final Set<Owner> created = ConcurrentHashMap.newKeySet();
+    private volatile Optional<Checker> checker = Optional.empty();
+    private volatile boolean isStarting;
+
+    interface Checker {
+        /// Whether there is no other node that could have a replica.
+        boolean isAlone();
+
+        /// Whether a finished round has tried to ask every node that is reachable now.
+        boolean hasAskedAll();
+
+        void checkSoon();
+    }
+
+    /// @param location the result applies only as long as this is the home's location
+    private record Result(Entry location, Optional<String> obstacle) {}
+
+    HomeGate(HomeRegistry registry) {
+        this.registry = registry;
+    }
+
+    void setStarting(boolean starting) {
+        isStarting = starting;
+        roundFinished();
+    }
+
+    void checkWith(Checker running) {
+        checker = Optional.of(running);
+    }
+
+    /// @return false if the check has not finished in time
+    boolean awaitChecked(Owner user) throws InterruptedException {
+        if (isChecked(user)) return true;
+        checker.ifPresent(Checker::checkSoon);
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        synchronized (this) {
+            while (!isChecked(user)) {
+                long left = deadline - System.nanoTime();
+                if (left <= 0) return false;
+                TimeUnit.NANOSECONDS.timedWait(this, left);
+            }
+        }
+        return true;
+    }
+
+    boolean isChecked(Owner user) {
+        if (isStarting) return false;
+        if (!user.hasLastingHome() || checker.map(Checker::isAlone).orElse(true)) return true;
+        // This also applies to a user without a home: a node with a new disk may not know the location yet.
+        if (!checker.orElseThrow().hasAskedAll()) return false;
+        return !registry.isHere(user) || result(user).isPresent();
+    }
+
+    Optional<String> obstacle(Owner user) {
+        return checker.map(Checker::isAlone).orElse(true)
+                ? Optional.empty()
+                : result(user).flatMap(Result::obstacle);
+    }
+
+    private Optional<Result> result(Owner user) {
+        return Optional.ofNullable(results.get(user))
+                .filter(result -> registry.entry(user).equals(Optional.of(result.location())));
+    }
+
+    /// @param obstacle why no session may start, as a sentence with the next step
+    void record(Owner user, Entry location, Optional<String> obstacle) {
+        Result result = new Result(location, obstacle);
+        // A round that started before the home moved must not replace the result for the new location.
+        results.merge(user, result, (known, _) -> known.location().version() > location.version() ? known : result);
+    }
+
+    synchronized void roundFinished() {
+        notifyAll();
+    }
+
+    /// The user's first session is about to create the directory, so a missing directory is not a loss.
+    void noteCreated(Owner user, Entry location) {
+        created.add(user);
+        record(user, location, Optional.empty());
+    }
+
+    /// Whether the home's directory has yet to be created for the first time.
+    boolean isNotCreatedYet(StoredCopy home) {
+        if (home.exists()) created.remove(home.user());
+        return created.contains(home.user());
+    }
+}

@@ -1,0 +1,56 @@
+package org.carrel.feature.homes.service;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.HomeLocations;
+import org.carrel.domain.placement.HomeLocations.Entry;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Owner;
+import org.carrel.cluster.store.NodeGroup;
+import org.carrel.cluster.store.RecordType;
+import org.jspecify.annotations.Nullable;
+
+/// The location of one home in the replicated store. The key is the user's name, as in the home's path.
+/// @param account absent if the owner is not a person
+public record HomeRecord(
+        String node, long version, @Nullable String account) {
+    /// Agents write these records, because a home's node is the one that knows.
+    public static final RecordType<HomeRecord> TYPE = RecordType.of(
+                    "homes", HomeRecord.class, HomeRecord::merge, HomeLocations.MOST)
+            .writtenBy(NodeGroup.ALL_NODES)
+            .readBy(NodeGroup.ALL_NODES)
+            .validIf(HomeRecord::isValid);
+
+    public static HomeRecord of(Entry entry) {
+        return new HomeRecord(
+                entry.node().value(),
+                entry.version(),
+                entry.account().map(AccountId::value).orElse(null));
+    }
+
+    public Entry entry() {
+        return new Entry(
+                new NodeName(node), version, Optional.ofNullable(account).map(AccountId::new));
+    }
+
+    public static HomeLocations locations(Map<String, HomeRecord> records) {
+        Map<Owner, Entry> entries = new HashMap<>();
+        records.forEach((user, record) -> entries.put(Owner.parse(user), record.entry()));
+        return new HomeLocations(entries);
+    }
+
+    private HomeRecord merge(HomeRecord other) {
+        return of(entry().merge(other.entry()));
+    }
+
+    private static boolean isValid(String user, HomeRecord record) {
+        try {
+            Owner.parse(user);
+            return record.node != null && record.entry().version() > 0;
+        } catch (IllegalArgumentException invalid) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package org.carrel.feature.homes.service;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.carrel.feature.homes.model.HomeCheck;
+import org.carrel.feature.homes.model.HomeCheck.Verdict;
+import org.carrel.domain.home.StoredCopy;
+import org.carrel.domain.machine.NodeId;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.HomeLocations.Entry;
+import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.service.HomeProblems.Problem;
+import org.carrel.feature.homes.service.HomeDesk.Answer;
+import org.carrel.cluster.Nodes;
+import org.carrel.feature.homes.service.ReplicaDesk.Replica;
+import org.carrel.base.Troubles.Trouble;
+import org.carrel.cluster.view.Views;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Compares this node's homes with their replicas, and lets a better replica take a home's place. The decision is
+/// `HomeCheck`'s. Only the `Replicator`'s thread checks homes.
+final class HomeRecovery {
+    private static final Logger log = LoggerFactory.getLogger(HomeRecovery.class);
+    /// How long administrators are told about a recovery.
+    private static final Duration NOTICE_TIME = Duration.ofDays(1);
+
+    private final LocalHomes homes;
+    private final OwnReplicas own;
+    private final ReplicaSurvey survey;
+    private final NodeId me;
+    private final Views views;
+    private final Nodes nodes;
+    private final HomeProblems problems = new HomeProblems();
+    private final HomeProblems notices = new HomeProblems();
+    private final Map<Owner, Instant> recoveredAt = new HashMap<>();
+    /// The nodes that have taken over homes in this round.
+    private final Set<NodeName> newHomes = new HashSet<>();
+
+    HomeRecovery(LocalHomes homes, OwnReplicas own, ReplicaSurvey survey, NodeId me, Views views, Nodes nodes) {
+        this.homes = homes;
+        this.own = own;
+        this.survey = survey;
+        this.me = me;
+        this.views = views;
+        this.nodes = nodes;
+    }
+
+    /// @return whether the home may be replicated
+    boolean check(StoredCopy home, Entry location, boolean isInUse, Instant now) throws InterruptedException {
+        Owner user = home.user();
+        boolean isExpected = homes.gate().isNotCreatedYet(home);
+        Verdict verdict = new HomeCheck(homes.me(), home, replicas(user), isInUse, survey.allResponded()).verdict();
+        Optional<Problem> problem = switch (verdict) {
+            case Verdict.Good(), Verdict.DoNotReplicate() -> Optional.empty();
+            case Verdict.Recover(var holder) -> recover(user, holder, now);
+            case Verdict.Wait() -> isExpected ? Optional.empty() : Optional.of(waiting());
+            case Verdict.Lost() -> isExpected ? Optional.empty() : Optional.of(lost());
+        };
+        problems.set(user, problem);
+        Optional<String> obstacle = Optional.empty();
+        if (verdict instanceof Verdict.Recover) obstacle = Optional.of(beingRecovered(user));
+        else if (verdict instanceof Verdict.Wait && !isExpected)
+            obstacle = Optional.of("the home directory of " + user + " is missing on " + homes.me()
+                    + ", and a server that may have its replica is not responding; try again later");
+        homes.gate().record(user, location, obstacle);
+        return verdict instanceof Verdict.Good;
+    }
+
+    private List<HomeCheck.Replica> replicas(Owner user) {
+        Map<NodeName, Replica> all = survey.replicasOf(user);
+        own.stored().of(user).ifPresent(replica -> all.put(homes.me(), replica));
+        List<HomeCheck.Replica> owned = new ArrayList<>();
+        all.forEach((holder, replica) -> {
+            if (homes.registry().owners().owns(user, replica.label()))
+                owned.add(new HomeCheck.Replica(
+                        holder, replica.home(), replica.at(), replica.label(), replica.isEmpty()));
+        });
+        return owned;
+    }
+
+    private static String beingRecovered(Owner user) {
+        return "the home directory of " + user + " is being recovered from its replica; try again in a minute";
+    }
+
+    private Optional<Problem> recover(Owner user, NodeName holder, Instant now) throws InterruptedException {
+        if (!homes.close(user, beingRecovered(user))) return Optional.empty();
+        try {
+            if (homes.inUse(views.current()).contains(user)) return Optional.empty();
+            Answer<Replica> answer = holder.equals(homes.me())
+                    ? own.promote(user)
+                    : nodes.at(holder).replicas().recover(user, me);
+            if (answer instanceof Answer.Refused<Replica>(var why)) return Optional.of(failed(holder, why));
+            log.warn("recovered a missing or outdated home directory from its replica user={} node={}", user, holder);
+            newHomes.add(holder);
+            recoveredAt.put(user, now);
+            notices.put(user, recovered(holder));
+            return Optional.empty();
+        } catch (IOException failed) {
+            return Optional.of(failed(holder, String.valueOf(failed.getMessage())));
+        } finally {
+            homes.reopen(user);
+        }
+    }
+
+    /// @return the other nodes whose locations this node should read now
+    Set<NodeName> finishRound(Instant now) {
+        problems.retain(homes.registry()::isHere);
+        recoveredAt.values().removeIf(at -> at.plus(NOTICE_TIME).isBefore(now));
+        notices.retain(recoveredAt::containsKey);
+        Set<NodeName> changed = new HashSet<>(newHomes);
+        changed.remove(homes.me());
+        newHomes.clear();
+        return changed;
+    }
+
+    List<Trouble> present() {
+        return Stream.concat(problems.present().stream(), notices.present().stream())
+                .toList();
+    }
+
+    private Problem recovered(NodeName holder) {
+        return new Problem(
+                "the files of ",
+                " were missing or outdated on " + homes.me() + ", and were recovered from the replica on " + holder,
+                "This is expected if you replaced the disk of " + homes.me()
+                        + " or restored it from a backup. Otherwise, check the disk."
+                        + " This notice disappears after a day");
+    }
+
+    private Problem failed(NodeName holder, String why) {
+        return new Problem(
+                "the files of ",
+                " are missing or outdated on " + homes.me() + ", and could not be recovered from the replica on "
+                        + holder + ": " + why,
+                "Carrel will retry. If " + holder + " runs an earlier version of Carrel, upgrade that node");
+    }
+
+    private Problem waiting() {
+        return new Problem(
+                "the files of ",
+                " are missing on " + homes.me() + ", and a node that may have their replica is not responding",
+                "Start the nodes that are not responding. To continue with an empty home directory instead, run"
+                        + " `carrel home move USER NODE --without-files`");
+    }
+
+    private Problem lost() {
+        return new Problem(
+                "the files of ",
+                " are missing on " + homes.me() + " and have no replica",
+                "Restore the files from a backup. Otherwise, the next session starts with an empty home directory");
+    }
+}

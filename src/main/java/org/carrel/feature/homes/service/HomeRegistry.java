@@ -1,0 +1,165 @@
+package org.carrel.feature.homes.service;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.carrel.feature.homes.model.CopyFate.Ownership;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.HomeLocations;
+import org.carrel.domain.placement.HomeLocations.Entry;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Owner;
+import org.carrel.base.file.AtomicFile;
+import org.carrel.auth.identity.Accounts;
+import org.carrel.cluster.store.ReplicatedMap;
+import org.carrel.cluster.store.ReplicatedStore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Which node stores each user's home. The locations are records in the replicated store, so every node knows them
+/// after a restart, even while a home's node is not responding.
+///
+/// A location counts only while its account has the user's name. A newcomer with an old name has no home yet.
+public final class HomeRegistry {
+    private static final Logger log = LoggerFactory.getLogger(HomeRegistry.class);
+    /// The name that this node had when it last started.
+    public static final String NAME_FILE = "node";
+    /// The nodes whose homes a restore has put on this disk, one on each line.
+    private static final String TAKEN_OVER_FILE = "taken-over";
+
+    private final NodeName me;
+    private final ReplicatedMap<HomeRecord> records;
+    private final HomeOwners owners;
+
+    public HomeRegistry(NodeName me, ReplicatedStore store, Accounts accounts) throws IOException {
+        this.me = me;
+        this.records = store.map(HomeRecord.TYPE);
+        this.owners = new HomeOwners(accounts);
+    }
+
+    /// Records that the homes of other nodes are on this disk now. Their locations change when Carrel next starts.
+    public static void takeOver(Path directory, Set<NodeName> others) throws IOException {
+        Files.createDirectories(directory);
+        String lines = others.stream().map(node -> node + "\n").sorted().collect(Collectors.joining());
+        AtomicFile.replace(directory.resolve(TAKEN_OVER_FILE), lines.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// Updates the locations of the homes that are on this disk under another node's name. Call this method at
+    /// startup.
+    /// @param isCopied the disk is a copy of another node's disk, and the homes still belong to that node
+    public void followRenames(Path directory, boolean isCopied) throws IOException {
+        Files.createDirectories(directory);
+        Set<NodeName> lastName = names(directory.resolve(NAME_FILE));
+        Set<NodeName> formerNames = new HashSet<>(names(directory.resolve(TAKEN_OVER_FILE)));
+        if (!isCopied) formerNames.addAll(lastName);
+        formerNames.remove(me);
+        for (Map.Entry<Owner, Entry> home : stored().entries().entrySet()) {
+            Entry before = home.getValue();
+            if (formerNames.contains(before.node()))
+                records.update(
+                        home.getKey().value(),
+                        _ -> HomeRecord.of(new Entry(me, before.version() + 1, before.account())));
+        }
+        if (!formerNames.isEmpty())
+            log.info(
+                    "updated the recorded location of home directories to this node's new name from={} to={}",
+                    formerNames,
+                    me);
+        if (!lastName.equals(Set.of(me)))
+            AtomicFile.replace(directory.resolve(NAME_FILE), (me + "\n").getBytes(StandardCharsets.UTF_8));
+        Files.deleteIfExists(directory.resolve(TAKEN_OVER_FILE));
+    }
+
+    private static Set<NodeName> names(Path file) throws IOException {
+        if (Files.notExists(file)) return Set.of();
+        try {
+            return Files.readAllLines(file).stream().map(NodeName::new).collect(Collectors.toSet());
+        } catch (IllegalArgumentException damaged) {
+            throw new IOException(file + " must contain node names; correct the file or delete it", damaged);
+        }
+    }
+
+    public Optional<Entry> entry(Owner user) {
+        return storedEntry(user).filter(entry -> counts(user, entry));
+    }
+
+    public Optional<NodeName> of(Owner user) {
+        return entry(user).map(Entry::node);
+    }
+
+    public boolean isHere(Owner user) {
+        return of(user).filter(me::equals).isPresent();
+    }
+
+    /// The homes of the present users.
+    public HomeLocations all() {
+        Map<Owner, Entry> entries = new HashMap<>(stored().entries());
+        entries.entrySet().removeIf(home -> !counts(home.getKey(), home.getValue()));
+        return new HomeLocations(entries);
+    }
+
+    /// Also includes the last locations of accounts that are gone.
+    public HomeLocations stored() {
+        return HomeRecord.locations(records.all());
+    }
+
+    /// Increases whenever `stored` changes.
+    public long version() {
+        return records.version();
+    }
+
+    private Optional<Entry> storedEntry(Owner user) {
+        return records.get(user.value()).map(HomeRecord::entry);
+    }
+
+    private boolean counts(Owner user, Entry entry) {
+        return owners.of(user, entry.account()) != Ownership.GONE;
+    }
+
+    /// Merges locations that did not come through the store. An entry without an account is bound to the account that
+    /// has the name now, unless this node already knows the entry.
+    public void learn(HomeLocations others) {
+        Map<String, HomeRecord> received = new HashMap<>();
+        others.entries().forEach((user, entry) -> {
+            Optional<AccountId> account = entry.account()
+                    .or(() -> storedEntry(user)
+                            .filter(known -> known.version() == entry.version()
+                                    && known.node().equals(entry.node()))
+                            .flatMap(Entry::account))
+                    .or(() -> owners.current(user));
+            received.put(user.value(), HomeRecord.of(new Entry(entry.node(), entry.version(), account)));
+        });
+        records.merge(received);
+    }
+
+    /// Records that the user's home is on this node from now on. This takes effect even if the disk is full, because
+    /// the files are already in place.
+    /// @throws IOException if the cluster has reached its limit of homes
+    Entry claim(Owner user) throws IOException {
+        return records.enforce(user.value(), known -> {
+                    long version = known.map(HomeRecord::version).orElse(0L) + 1;
+                    return HomeRecord.of(new Entry(me, version, owners.current(user)));
+                })
+                .entry();
+    }
+
+    /// @param listener must not block
+    void onChange(Runnable listener) {
+        records.subscribe((_, _) -> listener.run());
+    }
+
+    NodeName me() {
+        return me;
+    }
+
+    HomeOwners owners() {
+        return owners;
+    }
+}

@@ -1,0 +1,32 @@
+package org.carrel.feature.homes.service;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.HomeLocations;
+import org.carrel.cluster.Nodes;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.View;
+
+/// Reads the locations of homes directly from other nodes, for a step that must not act on outdated locations.
+final class LocationRefresh {
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private LocationRefresh() {}
+
+    /// @return the nodes in `from` that did not respond
+    static Set<NodeName> from(Set<NodeName> from, HomeRegistry registry, View view, Nodes nodes)
+            throws InterruptedException {
+        Map<NodeName, OtherNode> asked = new HashMap<>(view.others());
+        asked.keySet().retainAll(from);
+        Nodes.Heard<HomeLocations> heard = nodes.all(
+                new View(0, Map.of(), Map.of(), List.of(), asked),
+                TIMEOUT,
+                node -> node.homes().book());
+        heard.answers().values().forEach(registry::learn);
+        return heard.silent();
+    }
+}

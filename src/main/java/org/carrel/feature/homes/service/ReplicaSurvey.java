@@ -1,0 +1,98 @@
+package org.carrel.feature.homes.service;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.feature.homes.model.ReplicaHolders;
+import org.carrel.domain.user.Owner;
+import org.carrel.cluster.Nodes;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.feature.homes.service.ReplicaDesk.Kept;
+import org.carrel.feature.homes.service.ReplicaDesk.Replica;
+import org.carrel.cluster.view.View;
+
+/// What the other nodes have reported about their replicas. Only the `Replicator`'s thread uses it.
+final class ReplicaSurvey {
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    /// Longer than a reboot takes. Until then, the replicas of a node that does not respond are not created elsewhere.
+    private static final Duration HOLDER_TIMEOUT = Duration.ofMinutes(15);
+
+    private final NodeName me;
+    private final Nodes nodes;
+    private final Map<NodeName, Report> reports = new HashMap<>();
+    private Map<NodeName, Kept> responses = Map.of();
+    private boolean allResponded;
+
+    private record Report(Map<Owner, Replica> replicas, Optional<String> full, Instant at) {}
+
+    ReplicaSurvey(NodeName me, Nodes nodes) {
+        this.me = me;
+        this.nodes = nodes;
+    }
+
+    void refresh(View view, Instant now) throws InterruptedException {
+        Map<NodeName, Kept> answers = new HashMap<>(
+                nodes.all(view, TIMEOUT, node -> node.replicas().kept()).answers());
+        answers.remove(me);
+        answers.forEach((node, kept) -> {
+            Map<Owner, Replica> replicas = new HashMap<>();
+            kept.replicas().forEach(replica -> replicas.put(replica.user(), replica));
+            reports.put(node, new Report(replicas, kept.full(), now));
+        });
+        reports.values().removeIf(report -> report.at().plus(HOLDER_TIMEOUT).isBefore(now));
+        responses = answers;
+        allResponded = view.others().values().stream()
+                .filter(other -> !other.name().equals(me) && mayStoreHomes(other))
+                .allMatch(other -> answers.containsKey(other.name()));
+    }
+
+    static boolean mayStoreHomes(OtherNode node) {
+        return node.hint().map(hint -> hint.roles().contains("agent")).orElse(true);
+    }
+
+    /// Of the last `refresh`.
+    Map<NodeName, Kept> responses() {
+        return responses;
+    }
+
+    boolean allResponded() {
+        return allResponded;
+    }
+
+    /// The user's replicas on the nodes that have just responded.
+    Map<NodeName, Replica> replicasOf(Owner user) {
+        Map<NodeName, Replica> found = new HashMap<>();
+        reports.forEach((node, report) -> {
+            Replica replica = report.replicas().get(user);
+            if (replica != null && responses.containsKey(node)) found.put(node, replica);
+        });
+        return found;
+    }
+
+    /// @return empty if no node can take the replica now
+    Optional<NodeName> chooseHolder(Owner user) {
+        List<ReplicaHolders.Candidate> candidates = new ArrayList<>();
+        reports.forEach((node, report) -> candidates.add(new ReplicaHolders.Candidate(
+                node,
+                responses.containsKey(node),
+                report.full().isEmpty(),
+                Optional.ofNullable(report.replicas().get(user)).map(Replica::at))));
+        return ReplicaHolders.choose(user, candidates);
+    }
+
+    /// Why there is no node with room; empty if there is one, even if it is not responding at the moment.
+    Optional<String> whyNoRoom() {
+        if (reports.isEmpty()) return Optional.of("could not reach any other node that stores replicas");
+        if (reports.values().stream().anyMatch(report -> report.full().isEmpty())) return Optional.empty();
+        return Optional.of(reports.entrySet().stream()
+                .map(each -> each.getKey() + ": " + each.getValue().full().orElseThrow())
+                .sorted()
+                .collect(Collectors.joining("; ")));
+    }
+}

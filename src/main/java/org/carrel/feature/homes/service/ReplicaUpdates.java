@@ -1,0 +1,245 @@
+package org.carrel.feature.homes.service;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.Lineage;
+import org.carrel.domain.home.StoredCopy;
+import org.carrel.domain.home.StoredCopy.Content;
+import org.carrel.domain.home.StoredCopy.Kind;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.HomeLocations.Entry;
+import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.service.HomeProblems.Problem;
+import org.carrel.cluster.Nodes;
+import org.carrel.feature.homes.service.ReplicaDesk.Replica;
+import org.carrel.launch.storage.StoredCopies;
+import org.carrel.base.Troubles.Trouble;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Sends this node's homes to their replicas. A home is sent while its user works, once afterwards, once a day, and
+/// whenever it has no replica.
+final class ReplicaUpdates implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ReplicaUpdates.class);
+    private static final Duration IDLE_INTERVAL = Duration.ofDays(1);
+    private static final Duration SHORT_TRANSFER = Duration.ofSeconds(30);
+    /// How long a home may be without a reachable replica before administrators are told.
+    private static final Duration UNPROTECTED_TIME = Duration.ofMinutes(5);
+
+    private final LocalHomes homes;
+    private final StoredCopies copies;
+    private final ReplicaSender sender;
+    private final ReplicaSurvey survey;
+    private final Duration every;
+    private final Nodes nodes;
+    private final InstantSource time;
+    /// Identifies this run of Carrel in the lineages that it writes.
+    private final String run =
+            HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
+
+    private final TransferQueue queue = new TransferQueue(SHORT_TRANSFER);
+    private Set<Owner> working = Set.of();
+    /// The users whose files may have changed since their last transfer started.
+    private final Set<Owner> changed = ConcurrentHashMap.newKeySet();
+    private final Map<Owner, Instant> lastAttempt = new ConcurrentHashMap<>();
+    /// The users whose last transfer ended after the current survey started. The survey may not show that transfer.
+    private final Set<Owner> justSent = ConcurrentHashMap.newKeySet();
+
+    /// The users whose home was sent with a lineage that its label does not contain yet.
+    private final Set<Owner> unrecorded = ConcurrentHashMap.newKeySet();
+
+    private final Map<Owner, Instant> unprotectedSince = new HashMap<>();
+    private final HomeProblems failures = new HomeProblems();
+    private final HomeProblems badReplicas = new HomeProblems();
+
+    ReplicaUpdates(
+            LocalHomes homes,
+            StoredCopies copies,
+            ReplicaSender sender,
+            ReplicaSurvey survey,
+            Duration every,
+            Nodes nodes,
+            InstantSource time) {
+        this.homes = homes;
+        this.copies = copies;
+        this.sender = sender;
+        this.survey = survey;
+        this.every = every;
+        this.nodes = nodes;
+        this.time = time;
+    }
+
+    /// Call this method before the survey. A user who has stopped since the last round may have written until then.
+    void startRound(Set<Owner> inUse) {
+        changed.addAll(homes.takeStarted());
+        changed.addAll(inUse);
+        changed.addAll(working);
+        working = inUse;
+        justSent.clear();
+        failures.retain(homes.registry()::isHere);
+        badReplicas.retain(homes.registry()::isHere);
+        unprotectedSince.keySet().removeIf(user -> !homes.registry().isHere(user));
+    }
+
+    /// @param home a home that `HomeCheck` has found to be good
+    void update(StoredCopy home, Entry location, boolean mayCreateReplica, Instant now) throws IOException {
+        Owner user = home.user();
+        if (queue.isUnderWay(user) || justSent.contains(user)) return;
+        Map<NodeName, Replica> replicas = survey.replicasOf(user);
+        Optional<NodeName> diverged = replicas.entrySet().stream()
+                .filter(each -> each.getValue().label().divergesFrom(home.label()))
+                .map(Map.Entry::getKey)
+                .findFirst();
+        replicas.values().removeIf(replica -> replica.label().divergesFrom(home.label()));
+        badReplicas.set(user, problemWith(user, replicas, now));
+        if (replicas.isEmpty() && diverged.isEmpty() && !mayCreateReplica) return;
+        boolean isUrgent = replicas.isEmpty() || diverged.isPresent();
+        if (!isDue(home, replicas.values(), isUrgent, now)) return;
+        // The node with a diverged replica holds that replica for the user when it is offered this home.
+        Optional<NodeName> holder = diverged.or(() -> survey.chooseHolder(user));
+        String writer = run + "." + location.version();
+        if (holder.isPresent()) queue.add(user, () -> send(home, writer, holder.get()));
+        else {
+            survey.whyNoRoom().ifPresent(why -> failures.put(user, failure(why)));
+            // Without a new generation, a replica that returns later would seem to include this work.
+            boolean isRecorded = home.label()
+                    .lineage()
+                    .filter(it -> it.wasLastWrittenBy(writer))
+                    .isPresent();
+            if (changed.contains(user) && !isRecorded) advance(home, writer);
+        }
+    }
+
+    private boolean isDue(StoredCopy home, Collection<Replica> replicas, boolean isUrgent, Instant now) {
+        Owner user = home.user();
+        if (isUrgent && !failures.has(user)) return true;
+        boolean wasEmptied =
+                home.content() == Content.FILES && replicas.stream().allMatch(Replica::isEmpty);
+        Duration interval = isUrgent || wasEmptied || changed.contains(user) ? every : IDLE_INTERVAL;
+        return lastAttempt.getOrDefault(user, Instant.MIN).isBefore(now.minus(interval));
+    }
+
+    /// Does nothing during a move, because the moved home would then seem to be older than its replica.
+    private Optional<StoredCopy> advance(StoredCopy home, String writer) throws IOException {
+        return homes.unlessClosed(home.user(), () -> writeNextGeneration(home, writer));
+    }
+
+    private Optional<StoredCopy> writeNextGeneration(StoredCopy home, String writer) throws IOException {
+        Lineage lineage = home.label().lineage().orElseGet(() -> Lineage.start(UUID.randomUUID()));
+        if (unrecorded.contains(home.user())) lineage = lineage.unrecorded(writer);
+        HomeLabel next = home.label().with(lineage.next(writer));
+        if (next.account().isEmpty())
+            next = next.with(homes.registry().owners().current(home.user()).orElseThrow());
+        if (!copies.relabel(home, next)) return Optional.empty();
+        unrecorded.remove(home.user());
+        return Optional.of(home.with(next));
+    }
+
+    private void send(StoredCopy checked, String writer, NodeName to) {
+        Owner user = checked.user();
+        try {
+            // The transfer may have waited in the queue, and the check applies only to the home as it was.
+            StoredCopy home = copies.find(user, Kind.HOME);
+            if (!home.exists() || home.content() == Content.EMPTY && checked.content() == Content.FILES) return;
+            Optional<StoredCopy> advanced = advanceIfPossible(checked, writer);
+            if (advanced.isEmpty()) return;
+            lastAttempt.put(user, time.instant());
+            changed.remove(user);
+            sender.send(advanced.get(), nodes.at(to).replicas());
+            failures.remove(user);
+        } catch (IOException | RuntimeException failed) {
+            changed.add(user);
+            // The first failure is retried in the next round, because a pause would double the age of the replica.
+            if (failures.put(user, failure(to + ": " + failed.getMessage()))) lastAttempt.remove(user);
+            else lastAttempt.put(user, time.instant());
+            log.warn("could not replicate a home directory user={} to={} cause={}", user, to, failed.toString());
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+        } finally {
+            justSent.add(user);
+        }
+    }
+
+    /// A home on a full disk needs its replica more than ever, so it is sent with its present generation.
+    private Optional<StoredCopy> advanceIfPossible(StoredCopy home, String writer) throws IOException {
+        try {
+            return advance(home, writer);
+        } catch (IOException diskFull) {
+            if (home.label().lineage().isEmpty()) throw diskFull;
+            log.warn(
+                    "could not update the label of a home directory user={} cause={}",
+                    home.user(),
+                    diskFull.toString());
+            unrecorded.add(home.user());
+            return Optional.of(home.with(
+                    home.label().with(home.label().lineage().orElseThrow().unrecorded(writer))));
+        }
+    }
+
+    private Optional<Problem> problemWith(Owner user, Map<NodeName, Replica> replicas, Instant now) {
+        String next = "To see the state of the replicas, run the command `carrel home`";
+        Optional<Replica> newest = replicas.values().stream().max(Comparator.comparing(Replica::at));
+        if (newest.isEmpty()) {
+            Instant since = unprotectedSince.computeIfAbsent(user, _ -> now);
+            if (failures.has(user) || now.isBefore(since.plus(UNPROTECTED_TIME))) return Optional.empty();
+            return Optional.of(new Problem(
+                    "the files of ",
+                    " on " + homes.me() + " have no replica on any node that is responding",
+                    "Check that the other nodes are running. " + next));
+        }
+        unprotectedSince.remove(user);
+        if (!newest.get().missing().isEmpty())
+            return Optional.of(new Problem(
+                    "the replica of the files of ",
+                    " is incomplete, because some files on " + homes.me() + " cannot be read",
+                    "Check the permissions of the files and the disk. " + next));
+        return newest.get()
+                .label()
+                .transfer()
+                .filter(last -> last.verified()
+                        .plus(OwnReplicas.VERIFY_EVERY.multipliedBy(2))
+                        .isBefore(last.at()))
+                .map(_ -> new Problem(
+                        "the replica of the files of ",
+                        " on " + homes.me() + " has not been verified for more than two weeks",
+                        "Look for failed transfers in the log of " + homes.me()));
+    }
+
+    private Problem failure(String why) {
+        return new Problem(
+                "could not replicate the files of ",
+                " to a second node: " + why,
+                "Carrel will retry. Check the disks and logs of " + homes.me() + " and of the other nodes. To see"
+                        + " the state of the replicas, run the command `carrel home`");
+    }
+
+    TransferQueue queue() {
+        return queue;
+    }
+
+    List<Trouble> present() {
+        failures.retain(homes.registry()::isHere);
+        return Stream.concat(failures.present().stream(), badReplicas.present().stream())
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        queue.close();
+    }
+}

@@ -1,0 +1,179 @@
+package org.carrel.feature.homes.service;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import org.carrel.feature.homes.model.CopyFate.Ownership;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.StoredCopy;
+import org.carrel.domain.home.StoredCopy.Content;
+import org.carrel.domain.home.StoredCopy.Kind;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.service.ReplicaDesk.Replica;
+import org.carrel.launch.storage.ReplicaFiles;
+import org.carrel.launch.storage.StoredCopies;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The replicas on this node's disk: which ones exist, which may be replaced, and when they and their snapshots go.
+final class StoredReplicas {
+    private static final Logger log = LoggerFactory.getLogger(StoredReplicas.class);
+    /// Replicas are updated daily, so a replica that is this much older than another is no longer being updated.
+    private static final Duration REPLACED = Duration.ofDays(3);
+
+    private final HomeRegistry registry;
+    private final StoredCopies copies;
+    private final ReplicaFiles files;
+    private final ReplicaList list;
+    private final InstantSource time;
+    /// The users whose replica directory is being changed.
+    private final Set<Owner> busy = ConcurrentHashMap.newKeySet();
+    /// Keeps an older reading of the disk from replacing a newer one in the list.
+    private final ReentrantLock reading = new ReentrantLock();
+
+    private volatile boolean wasScanned;
+
+    StoredReplicas(
+            HomeRegistry registry, StoredCopies copies, ReplicaFiles files, ReplicaList list, InstantSource time) {
+        this.registry = registry;
+        this.copies = copies;
+        this.files = files;
+        this.list = list;
+        this.time = time;
+    }
+
+    /// Reads the disk and updates the list of replicas.
+    /// @return all copies on the disk
+    List<StoredCopy> scan() throws IOException {
+        reading.lock();
+        try {
+            List<StoredCopy> all = copies.all();
+            list.reconcile(
+                    all.stream().filter(copy -> copy.kind() == Kind.REPLICA).toList(), true);
+            wasScanned = true;
+            return all;
+        } finally {
+            reading.unlock();
+        }
+    }
+
+    /// Reads one replica from the disk and updates the list.
+    StoredCopy refresh(Owner user) throws IOException {
+        reading.lock();
+        try {
+            StoredCopy replica = copies.find(user, Kind.REPLICA);
+            list.reconcile(List.of(replica), false);
+            return replica;
+        } finally {
+            reading.unlock();
+        }
+    }
+
+    /// Without the replicas of accounts that are gone.
+    List<Replica> replicas() throws IOException {
+        if (!wasScanned) scan();
+        return list.replicas().stream().filter(this::isOwned).toList();
+    }
+
+    Optional<Replica> of(Owner user) {
+        return list.of(user).filter(this::isOwned);
+    }
+
+    private boolean isOwned(Replica replica) {
+        return registry.owners().owns(replica.user(), replica.label());
+    }
+
+    /// @return false if another task is changing the user's replica directory
+    boolean tryLock(Owner user) {
+        return busy.add(user);
+    }
+
+    void unlock(Owner user) {
+        busy.remove(user);
+    }
+
+    /// Makes sure that a transfer of the offered home overwrites nothing that the home does not include. The caller
+    /// must have the lock.
+    /// @return why the offer is refused
+    Optional<String> makeRoomFor(Owner user, HomeLabel offered) throws IOException {
+        StoredCopy replica = refresh(user);
+        Ownership ownership = registry.owners().of(user, replica.label().account());
+        if (ownership == Ownership.UNKNOWN)
+            return Optional.of("the node already has a replica for a different account that is also named " + user);
+        if (ownership == Ownership.GONE) return hold(replica, true);
+        if (!replica.exists()) return Optional.empty();
+        if (replica.label().isNewerThan(offered))
+            return Optional.of("the replica of the home directory of " + user + " is newer than the original");
+        return replica.label().divergesFrom(offered) ? hold(replica, false) : Optional.empty();
+    }
+
+    private Optional<String> hold(StoredCopy replica, boolean isAccountGone) throws IOException {
+        if (!copies.hold(replica, isAccountGone)) return Optional.of("the replica is being set aside");
+        refresh(replica.user());
+        log.info("set aside a replica that does not match the home directory user={}", replica.user());
+        return Optional.empty();
+    }
+
+    /// Retires the replicas that are on the same node as their home, or that another node's replica has replaced.
+    /// @param elsewhere the replicas of a user on other nodes
+    void retireObsolete(Function<Owner, Map<NodeName, Replica>> elsewhere) throws IOException, InterruptedException {
+        for (Replica replica : replicas()) {
+            Owner user = replica.user();
+            boolean isHere = registry.isHere(user);
+            boolean isReplaced = elsewhere.apply(user).values().stream()
+                    .anyMatch(other -> other.at().isAfter(replica.at().plus(REPLACED))
+                            && !other.label().divergesFrom(replica.label())
+                            && !replica.label().isNewerThan(other.label()));
+            if (!isHere && !isReplaced || !tryLock(user)) continue;
+            try {
+                if (isHere) retireBesideHome(user);
+                else retire(user);
+            } finally {
+                unlock(user);
+            }
+        }
+    }
+
+    private void retireBesideHome(Owner user) throws IOException, InterruptedException {
+        StoredCopy home = copies.find(user, Kind.HOME);
+        StoredCopy replica = refresh(user);
+        // `HomeRecovery` needs such a replica.
+        if (!home.exists() || home.content() == Content.EMPTY && replica.content() == Content.FILES) return;
+        if (makeRoomFor(user, home.label()).isEmpty()) retire(user);
+    }
+
+    private void retire(Owner user) throws IOException, InterruptedException {
+        files.prune(user, true, time.instant());
+        refresh(user);
+        log.info("converted the replica of a home directory to a snapshot user={}", user);
+    }
+
+    /// Deletes expired snapshots and the remains of interrupted transfers.
+    void pruneAll() throws IOException, InterruptedException {
+        for (StoredCopy copy : copies.all()) {
+            if (copy.kind() != Kind.REPLICA || !tryLock(copy.user())) continue;
+            try {
+                prune(copy.user());
+            } finally {
+                unlock(copy.user());
+            }
+        }
+    }
+
+    /// The caller must have the lock.
+    void prune(Owner user) throws InterruptedException {
+        try {
+            files.prune(user, false, time.instant());
+        } catch (IOException failed) {
+            log.warn("could not delete old snapshots of a home directory user={} cause={}", user, failed.toString());
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package org.carrel.feature.notices;
+
+import java.util.Optional;
+import org.carrel.domain.replication.Latest;
+import org.carrel.cluster.store.RecordType;
+
+/// The notice that an administrator announced, in the replicated store.
+/// @param notice empty after it was withdrawn
+public record Announcement(Latest<Optional<NoticeInfo>> notice) {
+    public static final Announcement NONE = new Announcement(Latest.initial(Optional.empty()));
+    /// There is only one record.
+    public static final String KEY = "current";
+
+    public static final RecordType<Announcement> TYPE = RecordType.of(
+                    "announcement", Announcement.class, Announcement::merged, 1)
+            .validIf((key, announcement) -> key.equals(KEY) && announcement.isValid());
+
+    /// @param by the store's writer
+    Announcement set(Optional<Notice> next, String by) {
+        return new Announcement(notice.set(next.map(NoticeInfo::of), by));
+    }
+
+    Announcement merged(Announcement other) {
+        return new Announcement(notice.merged(other.notice));
+    }
+
+    private boolean isValid() {
+        try {
+            notice.value().ifPresent(NoticeInfo::notice);
+            return true;
+        } catch (IllegalArgumentException _) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package org.carrel.feature.notices;
+
+import java.io.IOException;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.carrel.base.json.Json;
+import org.carrel.cli.CommandEnvironment;
+import org.carrel.cli.Exit;
+import org.carrel.cli.Failure;
+import org.carrel.cli.Formatting;
+import org.carrel.cli.ServerOptions;
+import org.carrel.web.api.ApiClient;
+import org.carrel.web.api.ApiWords;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `carrel notice [TEXT]`
+@Command(
+        name = "notice",
+        description = {
+            "Show a notice to all users.",
+            "The notice appears on every page and inside open apps. It replaces any earlier notice"
+                    + " set with this command. Without TEXT, this command lists the current notices."
+        },
+        footer = {
+            "",
+            "Example:",
+            "  carrel notice \"Maintenance today at 18:00. Please save your work.\" --until 20:00 --warning",
+            "  carrel notice --end"
+        })
+public final class NoticeCommand implements Callable<Integer> {
+    private final CommandEnvironment environment;
+
+    @Mixin
+    ServerOptions server = new ServerOptions();
+
+    @Parameters(paramLabel = "TEXT", arity = "0..1", description = "Text of the notice, up to 400 characters.")
+    String text = "";
+
+    @Option(
+            names = "--until",
+            paramLabel = "TIME",
+            description = "When to remove the notice, in this computer's local time. Examples: 18:00,"
+                    + " 2026-10-09T18:00. By default, the notice stays until you use --end.")
+    String until = "";
+
+    @Option(names = "--warning", description = "Show the notice as a warning.")
+    boolean warning;
+
+    @Option(
+            names = "--end",
+            description = "Remove the notice that was set with this command. Notices"
+                    + " defined in the settings file are not affected.")
+    boolean end;
+
+    public NoticeCommand(CommandEnvironment environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Integer call() throws IOException, Failure {
+        if (text.isBlank() && (warning || !until.isEmpty()) || end && !text.isBlank())
+            throw new Failure(
+                    Exit.USAGE,
+                    end
+                            ? "--end cannot be used with a notice text."
+                            : "--until and --warning require the text of the notice.");
+        ApiClient client = server.client(environment);
+        if (end) end(client);
+        else if (text.isBlank()) list(client.list(ApiWords.NOTICES, NoticeInfo.class));
+        else announce(client);
+        return Exit.OK.code();
+    }
+
+    private void announce(ApiClient client) throws IOException, Failure {
+        NoticeInfo notice = new NoticeInfo(text.strip(), null, warning ? "warning" : "info", null, until());
+        NoticeInfo told = client.post(ApiWords.NOTICES, notice, NoticeInfo.class);
+        if (server.json) environment.out().println(Json.pretty(told));
+        else environment.out().println("The notice is now shown to all users" + ending(told) + ".");
+    }
+
+    private void end(ApiClient client) throws IOException {
+        client.delete(ApiWords.NOTICES);
+        if (!server.json) environment.out().println("Removed the notice.");
+    }
+
+    private void list(List<NoticeInfo> notices) {
+        if (server.json) environment.out().println(Json.pretty(Map.of("items", notices)));
+        else if (notices.isEmpty()) environment.out().println("There are no active notices.");
+        else
+            for (NoticeInfo notice : notices)
+                environment.out().println(Formatting.clean(notice.text()) + ending(notice));
+    }
+
+    private static String ending(NoticeInfo notice) {
+        return Optional.ofNullable(notice.until())
+                .map(at -> " (until " + at.atZone(ZoneId.systemDefault()).toLocalDateTime() + ")")
+                .orElse("");
+    }
+
+    /// A time of day is the next such time.
+    private @Nullable Instant until() throws Failure {
+        if (until.isEmpty()) return null;
+        LocalDateTime now = LocalDateTime.ofInstant(environment.clock().instant(), ZoneId.systemDefault());
+        try {
+            LocalDateTime end = until.length() > 5
+                    ? LocalDateTime.parse(until.replace(' ', 'T'))
+                    : now.with(LocalTime.parse(until));
+            if (until.length() <= 5 && !end.isAfter(now)) end = end.plusDays(1);
+            if (!end.isAfter(now)) throw new Failure(Exit.USAGE, "--until must be a time in the future.");
+            return end.atZone(ZoneId.systemDefault()).toInstant();
+        } catch (DateTimeException notOne) {
+            throw new Failure(Exit.USAGE, "--until must be a time such as 18:00 or 2026-10-09T18:00.");
+        }
+    }
+}

@@ -1,0 +1,236 @@
+package org.carrel.feature.pools.cli;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.carrel.base.json.Json;
+import org.carrel.cli.CommandEnvironment;
+import org.carrel.cli.Exit;
+import org.carrel.cli.Failure;
+import org.carrel.cli.Formatting;
+import org.carrel.cli.ServerOptions;
+import org.carrel.feature.pools.web.PoolInfo;
+import org.carrel.feature.pools.web.PoolSizeRequest;
+import org.carrel.feature.pools.web.RetireRequest;
+import org.carrel.feature.pools.web.SlotInfo;
+import org.carrel.web.api.ApiClient;
+import org.carrel.web.api.ApiWords;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `carrel pool resize | drain | undrain | retire`
+@Command(
+        name = "pool",
+        description = {"Manage a pool of cloud instances.", "To list the pools, run `carrel pools`."},
+        synopsisSubcommandLabel = "COMMAND",
+        footer = {
+            "",
+            "Example:",
+            "  carrel pool resize rstudio --min-free 3 --max 10",
+            "",
+            "For help on a command, run: carrel pool COMMAND --help"
+        })
+public final class PoolCommand implements Runnable {
+    @Spec
+    CommandSpec spec = CommandSpec.create();
+
+    private final CommandEnvironment environment;
+
+    private PoolCommand(CommandEnvironment environment) {
+        this.environment = environment;
+    }
+
+    public static CommandLine line(CommandEnvironment environment) {
+        return new CommandLine(new PoolCommand(environment))
+                .addSubcommand("resize", new Resize(environment))
+                .addSubcommand("drain", new Drain(environment))
+                .addSubcommand("undrain", new Undrain(environment))
+                .addSubcommand("retire", new Retire(environment));
+    }
+
+    @Override
+    public void run() {
+        spec.commandLine().usage(environment.out());
+    }
+
+    static String path(String pool) throws Failure {
+        if (!pool.matches("[a-z0-9][a-z0-9-]{0,63}"))
+            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(pool) + "\" is not a valid pool name.");
+        return ApiWords.POOLS + "/" + pool;
+    }
+
+    /// One change of one pool.
+    abstract static class Change implements Callable<Integer> {
+        final CommandEnvironment environment;
+
+        @Mixin
+        ServerOptions serverOptions = new ServerOptions();
+
+        @Parameters(index = "0", paramLabel = "POOL", description = "Name of the pool, as shown by `carrel pools`.")
+        String name = "";
+
+        Change(CommandEnvironment environment) {
+            this.environment = environment;
+        }
+
+        @Override
+        public Integer call() throws IOException, Failure {
+            String path = path(name);
+            ApiClient client = serverOptions.client(environment);
+            PoolInfo now = ask(client, path);
+            if (serverOptions.json) environment.out().println(Json.pretty(now));
+            else environment.out().println(Formatting.clean(said(now)));
+            return Exit.OK.code();
+        }
+
+        abstract PoolInfo ask(ApiClient client, String path) throws IOException, Failure;
+
+        abstract String said(PoolInfo now);
+    }
+
+    @Command(
+            name = "resize",
+            description = {
+                "Change the number of machines in a pool.",
+                "The new size persists across restarts. The size applies"
+                        + " until you change the pool's size in the settings file."
+            },
+            footer = {
+                "",
+                "Example:",
+                "  carrel pool resize rstudio --min-free 3 --max 10",
+                "",
+                "Shrinking a pool terminates only unused machines. No user loses a machine."
+            })
+    static final class Resize extends Change {
+        @Option(
+                names = "--min-free",
+                paramLabel = "N",
+                description = "Number of free machines to keep ready for users (default: unchanged).")
+        Optional<Integer> minFree = Optional.empty();
+
+        @Option(
+                names = "--max",
+                paramLabel = "N",
+                description = "Maximum number of machines, from 1 to 1000 (default: unchanged).")
+        Optional<Integer> max = Optional.empty();
+
+        Resize(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        @Override
+        PoolInfo ask(ApiClient client, String path) throws IOException, Failure {
+            if (minFree.isEmpty() && max.isEmpty())
+                throw new Failure(Exit.USAGE, "Specify --min-free, --max, or both.");
+            return client.post(
+                    path + "/resize", new PoolSizeRequest(minFree.orElse(null), max.orElse(null)), PoolInfo.class);
+        }
+
+        @Override
+        String said(PoolInfo now) {
+            return now.name() + " now keeps " + now.minFree() + " free machines ready and has a maximum of " + now.max()
+                    + " machines.";
+        }
+    }
+
+    @Command(
+            name = "drain",
+            description = "Stop assigning a pool's machines to users. Each"
+                    + " machine is terminated when it is no longer in use.",
+            footer = {"", "Example:", "  carrel pool drain rstudio"})
+    static final class Drain extends Change {
+        Drain(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        @Override
+        PoolInfo ask(ApiClient client, String path) throws IOException {
+            return client.post(path + "/drain", Map.of(), PoolInfo.class);
+        }
+
+        @Override
+        String said(PoolInfo now) {
+            return "Pool " + now.name() + " is draining and no longer assigns machines to users. Machines in use: "
+                    + now.assigned() + ". To stop draining, run: carrel pool undrain " + now.name();
+        }
+    }
+
+    @Command(
+            name = "undrain",
+            description = "Resume assigning a drained pool's machines to users.",
+            footer = {"", "Example:", "  carrel pool undrain rstudio"})
+    static final class Undrain extends Change {
+        Undrain(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        @Override
+        PoolInfo ask(ApiClient client, String path) throws IOException {
+            return client.post(path + "/undrain", Map.of(), PoolInfo.class);
+        }
+
+        @Override
+        String said(PoolInfo now) {
+            return "Pool " + now.name() + " assigns machines to users again.";
+        }
+    }
+
+    @Command(
+            name = "retire",
+            description = "Stop assigning a specific machine to users. The"
+                    + " machine is terminated when it is no longer in use.",
+            footer = {"", "Example:", "  carrel pool retire rstudio 3", "  carrel pool retire rstudio i-0abc --now"})
+    static final class Retire extends Change {
+        @Parameters(index = "1", paramLabel = "MACHINE", description = "Slot number or instance ID of the machine.")
+        String machine = "";
+
+        @Option(
+                names = "--now",
+                description = "Terminate the machine immediately, even if it is in use. Unsaved work is lost.")
+        boolean now;
+
+        @Option(names = "--yes", description = "Skip the confirmation prompt.")
+        boolean yes;
+
+        Retire(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        @Override
+        PoolInfo ask(ApiClient client, String path) throws IOException, Failure {
+            SlotInfo slot = client.get(path, PoolInfo.class).slots().stream()
+                    .filter(one -> machine.equals(Integer.toString(one.number())) || machine.equals(one.machine()))
+                    .findFirst()
+                    .orElseThrow(() -> new Failure(
+                            Exit.NOT_FOUND,
+                            "Machine \"" + Formatting.clean(machine)
+                                    + "\" not found in this pool. To list the machines, run: carrel pools " + name));
+            if (now && slot.user() != null && !yes && !isAgreed(slot.user()))
+                throw new Failure(
+                        Exit.FAILED, "The machine was not terminated. To skip the confirmation prompt, use --yes.");
+            return client.post(path + "/slots/" + slot.number() + "/retire", new RetireRequest(now), PoolInfo.class);
+        }
+
+        /// A script has to say `--yes`: nobody reads the question there.
+        private boolean isAgreed(String user) {
+            String question = "This machine is assigned to " + Formatting.clean(user)
+                    + ". Terminate it now? Unsaved work will be lost. [y/N] ";
+            return environment.isAgreed(question);
+        }
+
+        @Override
+        String said(PoolInfo pool) {
+            return now
+                    ? "The machine is being terminated."
+                    : "The machine will not be assigned to users again. It"
+                            + " will be terminated when it is no longer in use.";
+        }
+    }
+}

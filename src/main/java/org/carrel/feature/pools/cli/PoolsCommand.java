@@ -1,0 +1,116 @@
+package org.carrel.feature.pools.cli;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.carrel.base.json.Json;
+import org.carrel.cli.CommandEnvironment;
+import org.carrel.cli.Exit;
+import org.carrel.cli.Failure;
+import org.carrel.cli.Formatting;
+import org.carrel.cli.ServerOptions;
+import org.carrel.feature.pools.web.PoolInfo;
+import org.carrel.feature.pools.web.PoolsInfo;
+import org.carrel.feature.pools.web.SlotInfo;
+import org.carrel.web.api.ApiClient;
+import org.carrel.web.api.ApiWords;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/// `carrel pools [POOL]`
+@Command(
+        name = "pools",
+        description = {
+            "List the pools of cloud instances, or the machines in one pool.",
+            "If you give a pool name, the output also explains how many"
+                    + " machines are kept ready for users, and why. Only administrators"
+                    + " can use this command. To change a pool, use `carrel pool`."
+        },
+        footer = {"", "Example:", "  carrel pools", "  carrel pools rstudio"})
+public final class PoolsCommand implements Callable<Integer> {
+    private final CommandEnvironment environment;
+
+    @Mixin
+    ServerOptions server = new ServerOptions();
+
+    @Parameters(paramLabel = "POOL", arity = "0..1", description = "List the machines in this pool.")
+    Optional<String> name = Optional.empty();
+
+    public PoolsCommand(CommandEnvironment environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Integer call() throws IOException, Failure {
+        ApiClient client = server.client(environment);
+        if (name.isPresent()) one(client.get(PoolCommand.path(name.get()), PoolInfo.class));
+        else all(client.get(ApiWords.POOLS, PoolsInfo.class));
+        return Exit.OK.code();
+    }
+
+    private void all(PoolsInfo pools) {
+        if (server.json) environment.out().println(Json.pretty(pools));
+        else if (pools.items().isEmpty())
+            environment.err().println("No pools are configured. Define pools under \"pools:\" in carrel.yaml.");
+        else
+            table(
+                    List.of("POOL", "STATE", "WAITING", "IN USE", "MIN-FREE", "MAX", "THIS MONTH"),
+                    pools.items().stream()
+                            .map(pool -> List.of(
+                                    pool.name(),
+                                    pool.draining() ? "draining" : "up",
+                                    Integer.toString(pool.free()),
+                                    Integer.toString(pool.assigned()),
+                                    Integer.toString(pool.minFree()),
+                                    Integer.toString(pool.max()),
+                                    cost(pool)))
+                            .toList());
+        for (String node : pools.silent())
+            environment
+                    .err()
+                    .println(Formatting.clean(node)
+                            + " is not responding. The pools managed by that node are missing from the list.");
+    }
+
+    private void one(PoolInfo pool) {
+        if (server.json) {
+            environment.out().println(Json.pretty(pool));
+            return;
+        }
+        environment.out().println(Formatting.clean(pool.plan()) + ".");
+        environment.out().println("Cost this month: " + cost(pool) + ".");
+        if (pool.draining()) environment.out().println("The pool is draining and does not assign machines to users.");
+        environment.out().println();
+        table(
+                List.of("SLOT", "STATE", "USER", "SINCE", "MACHINE", "TYPE", "WHY"),
+                pool.slots().stream().map(this::row).toList());
+    }
+
+    private List<String> row(SlotInfo slot) {
+        return List.of(
+                Integer.toString(slot.number()),
+                slot.state(),
+                Objects.requireNonNullElse(slot.user(), "-"),
+                Optional.ofNullable(slot.since())
+                        .map(since -> Formatting.ago(since, environment.clock().instant()))
+                        .orElse("-"),
+                Objects.requireNonNullElse(slot.machine(), "-"),
+                Objects.requireNonNullElse(slot.type(), "-"),
+                Objects.requireNonNullElse(slot.why(), "-"));
+    }
+
+    private void table(List<String> titles, List<List<String>> rows) {
+        Formatting.table(titles, rows, environment.colours()).forEach(environment.out()::println);
+    }
+
+    private static String cost(PoolInfo pool) {
+        String spent = String.format(Locale.ROOT, "%.2f", pool.spent());
+        return Optional.ofNullable(pool.ceiling())
+                .map(ceiling -> String.format(Locale.ROOT, "%s of %.2f", spent, ceiling))
+                .orElse(spent);
+    }
+}

@@ -1,0 +1,69 @@
+package org.carrel.feature.pools.inside;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/// Linux's own figures. Source: proc(5), `/proc/stat` and `/proc/net/tcp`.
+public final class ProcLoad implements Load {
+    private static final int USER = 1;
+    private static final int SYSTEM = 3;
+    /// ticks a second, the same on all machines that Linux runs on today
+    private static final double HERTZ = 100;
+
+    private static final String ESTABLISHED = "01";
+
+    private final Optional<SpotNotice> notice;
+    private long ticks = -1;
+    private long at;
+
+    /// @param notice of a machine that can be taken back
+    public ProcLoad(Optional<SpotNotice> notice) {
+        this.notice = notice;
+    }
+
+    @Override
+    public boolean isDoomed() {
+        return notice.filter(SpotNotice::isGiven).isPresent();
+    }
+
+    @Override
+    public double cpuPercent() {
+        try {
+            String[] fields =
+                    Files.readAllLines(Path.of("/proc/stat")).getFirst().split("\\s+");
+            long busy = 0;
+            // user, nice, system
+            for (int field = USER; field <= SYSTEM; field++) busy += Long.parseLong(fields[field]);
+            long now = System.nanoTime();
+            double percent = ticks < 0 || now == at ? 0 : (busy - ticks) / HERTZ / ((now - at) / 1e9) * 100;
+            ticks = busy;
+            at = now;
+            return Math.max(0, percent);
+        } catch (IOException | NumberFormatException unreadable) {
+            return 0;
+        }
+    }
+
+    @Override
+    public int connections(int port) {
+        return connections("/proc/net/tcp", port) + connections("/proc/net/tcp6", port);
+    }
+
+    private static int connections(String table, int port) {
+        String end = String.format(Locale.ROOT, ":%04X", port);
+        try {
+            List<String> lines = Files.readAllLines(Path.of(table));
+            return (int) lines.stream()
+                    .map(line -> line.strip().split("\\s+"))
+                    .filter(fields ->
+                            fields.length > SYSTEM && fields[1].endsWith(end) && fields[SYSTEM].equals(ESTABLISHED))
+                    .count();
+        } catch (IOException none) {
+            return 0;
+        }
+    }
+}

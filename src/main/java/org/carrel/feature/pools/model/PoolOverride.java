@@ -1,0 +1,83 @@
+package org.carrel.feature.pools.model;
+
+import java.util.List;
+import java.util.Optional;
+import org.carrel.domain.replication.ChangeCounts;
+import org.carrel.domain.replication.Latest;
+import org.carrel.domain.replication.Right;
+
+/// What administrators have changed about a pool while it runs, as a record of the replicated store. In every method,
+/// `by` is the store's writer.
+/// @param size    one value, because its numbers must fit each other
+/// @param serving revoked by draining the pool, which therefore wins over a concurrent resumption
+public record PoolOverride(Latest<Optional<Size>> size, Right serving, ChangeCounts changes) {
+    public static final PoolOverride NONE =
+            new PoolOverride(Latest.initial(Optional.empty()), Right.GIVEN, ChangeCounts.NONE);
+    /// the only part in `changes`
+    public static final String CHOICE = "choice";
+
+    /// @param insteadOf `min-free/max` of the settings at that time. When the settings change them, they apply again.
+    public record Size(int minFree, int max, String insteadOf) {
+        public static Size of(PoolRules settings) {
+            return new Size(settings.minFree(), settings.max(), settings.minFree() + "/" + settings.max());
+        }
+    }
+
+    public boolean draining() {
+        return !serving.inForce();
+    }
+
+    /// The chosen size, unless the settings have changed since, or it does not fit them.
+    public Size sizeFor(PoolRules settings) {
+        Size ofSettings = Size.of(settings);
+        return size.value()
+                .filter(chosen -> chosen.insteadOf().equals(ofSettings.insteadOf()) && fits(chosen, settings))
+                .orElse(ofSettings);
+    }
+
+    private static boolean fits(Size size, PoolRules settings) {
+        try {
+            rules(settings, size, false);
+            return true;
+        } catch (IllegalArgumentException _) {
+            return false;
+        }
+    }
+
+    public PoolRules applyTo(PoolRules settings) {
+        return rules(settings, sizeFor(settings), draining());
+    }
+
+    /// A pool that is draining keeps no machine warm.
+    private static PoolRules rules(PoolRules settings, Size size, boolean draining) {
+        return new PoolRules(
+                settings.name(),
+                size.max(),
+                draining ? 0 : size.minFree(),
+                draining ? 0 : settings.stopped(),
+                settings.binding(),
+                draining ? List.of() : settings.expected(),
+                settings.pace(),
+                settings.cost(),
+                settings.idle(),
+                settings.engine());
+    }
+
+    /// @throws IllegalArgumentException if the numbers do not fit each other or the settings
+    public PoolOverride resized(PoolRules settings, Optional<Integer> minFree, Optional<Integer> max, String by) {
+        Size now = sizeFor(settings);
+        Size next = new Size(minFree.orElse(now.minFree()), max.orElse(now.max()), now.insteadOf());
+        rules(settings, next, false);
+        return new PoolOverride(
+                changes.revisionOf(CHOICE).set(size, Optional.of(next), by), serving, changes.increment(CHOICE, by));
+    }
+
+    public PoolOverride drained(boolean draining, String by) {
+        Right next = draining ? serving.revoke(by) : changes.revisionOf(CHOICE).grant(serving);
+        return new PoolOverride(size, next, changes.increment(CHOICE, by));
+    }
+
+    public PoolOverride merged(PoolOverride other) {
+        return new PoolOverride(size.merged(other.size), serving.merged(other.serving), changes.merged(other.changes));
+    }
+}

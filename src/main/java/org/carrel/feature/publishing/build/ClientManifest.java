@@ -1,0 +1,88 @@
+package org.carrel.feature.publishing.build;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.carrel.base.json.Json;
+import org.carrel.feature.publishing.model.Requirements;
+import org.carrel.feature.publishing.service.PublishRefusal;
+
+/// A bundle's `manifest.json`, as the clients of Posit Connect write it. Most fields may be missing or null, and new
+/// ones come.
+/// @param tools        that it needs
+/// @param entry        its main file as it names it; may be empty
+/// @param requirements the name of Python's list of packages
+/// @param packages     of R, by name
+record ClientManifest(
+        PublishedKind mode, Map<Tool, VersionWish> tools, String entry, String requirements, JsonNode packages) {
+    static final String NAME = "manifest.json";
+
+    static ClientManifest read(byte[] bytes) throws PublishRefusal {
+        JsonNode all = json(NAME, bytes);
+        PublishedKind mode = PublishedKind.of(text(all.at("/metadata/appmode")));
+        Map<Tool, VersionWish> tools = new EnumMap<>(Tool.class);
+        List<String> engines = new ArrayList<>();
+        all.at("/quarto/engines").forEach(engine -> engines.add(text(engine)));
+        if (!all.has("quarto")) {
+            if (all.hasNonNull("platform")) engines.add("knitr");
+            if (all.hasNonNull("python")) engines.add("jupyter");
+        }
+        if (mode == PublishedKind.QUARTO_SHINY && engines.equals(List.of("jupyter")))
+            mode = PublishedKind.QUARTO_PYTHON_SHINY;
+        boolean isQuarto = mode.needs(Tool.QUARTO);
+        if (isQuarto) tools.put(Tool.QUARTO, VersionWish.ANY);
+        if (mode.needs(Tool.R)
+                || isQuarto
+                        && (engines.contains("knitr") || !all.path("packages").isEmpty()))
+            tools.put(Tool.R, VersionWish.of(text(all.path("platform")), text(all.at("/environment/r/requires"))));
+        // by reticulate; rsconnect-python names its own Python also for documents without any code
+        boolean callsPython = tools.containsKey(Tool.R) && all.path("python").isObject();
+        if (mode.needs(Tool.PYTHON) || callsPython || isQuarto && engines.contains("jupyter"))
+            tools.put(
+                    Tool.PYTHON,
+                    VersionWish.of(text(all.at("/python/version")), text(all.at("/environment/python/requires"))));
+        String list = text(all.at("/python/package_manager/package_file"));
+        return new ClientManifest(
+                mode,
+                tools,
+                entry(mode, all.path("metadata")),
+                list.isEmpty() ? "requirements.txt" : list,
+                all.path("packages"));
+    }
+
+    private static String entry(PublishedKind mode, JsonNode metadata) {
+        return Stream.of(mode == PublishedKind.PAGES ? "primary_html" : "primary_rmd", "entrypoint")
+                .map(field -> text(metadata.path(field)))
+                .filter(name -> !name.isEmpty() && !name.equals("."))
+                // Positron's Publisher names the settings of a site
+                .filter(name -> !name.matches(".*\\.ya?ml"))
+                .findFirst()
+                .orElse("");
+    }
+
+    static JsonNode json(String name, byte[] bytes) throws PublishRefusal {
+        try {
+            JsonNode all = Json.readTree(bytes);
+            if (all.isObject()) return all;
+        } catch (IOException _) {
+            // said below
+        }
+        throw new PublishRefusal(400, name + " is not a valid JSON object; regenerate the file and publish again");
+    }
+
+    /// Empty for all that is no text.
+    static String text(JsonNode value) {
+        return value.isTextual() ? value.asText().strip() : "";
+    }
+
+    Requirements summary() {
+        return new Requirements(
+                mode.word(),
+                tools.getOrDefault(Tool.R, VersionWish.ANY).toString(),
+                tools.getOrDefault(Tool.PYTHON, VersionWish.ANY).toString());
+    }
+}

@@ -1,0 +1,115 @@
+package org.carrel.feature.publishing.build;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.carrel.config.detection.DirectoryManifest;
+import org.carrel.config.detection.UnpublishableException;
+import org.carrel.domain.app.App;
+import org.carrel.domain.app.FrameworkHints;
+import org.carrel.config.catalog.FrameworkLauncher;
+import org.carrel.feature.publishing.service.PublishRefusal;
+
+/// Runs an app from a directory with the detection and the scripts of published apps. There is no build: the app uses
+/// installed packages, and a document is rendered when its session starts.
+public final class DirectoryLauncher implements FrameworkLauncher {
+    private static final List<String> VIRTUAL_ENVIRONMENTS = List.of(".venv", "venv");
+
+    private final MachineTools machine;
+
+    public DirectoryLauncher() {
+        this(MachineTools.ofThisMachine());
+    }
+
+    DirectoryLauncher(MachineTools machine) {
+        this.machine = machine;
+    }
+
+    @Override
+    public Result prepare(App app, Path directory, Path sessionDirectory) {
+        if (!Files.isDirectory(directory)) return new Unavailable("directory not found: " + directory);
+        try {
+            if (!Files.isReadable(directory)) throw new AccessDeniedException(directory.toString());
+            FrameworkHints hints = FrameworkHints.of(app);
+            ClientManifest manifest =
+                    ClientManifest.read(DirectoryManifest.of(directory, hints.framework(), hints.entrypoint()));
+            return prepare(app, manifest, new BundleFiles(directory), sessionDirectory);
+        } catch (UnpublishableException unclear) {
+            return new Unavailable(String.valueOf(unclear.getMessage()));
+        } catch (PublishRefusal refusal) {
+            return new Unavailable(refusal.sentence());
+        } catch (AccessDeniedException denied) {
+            return new Unavailable(denied.getFile() + " is not readable by Carrel; run: chmod -R o+rX "
+                    + InstallAdvice.quoted(directory));
+        } catch (IOException failed) {
+            return new Unavailable("could not read the app's files: " + failed.getMessage());
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+            return new Unavailable("Carrel is shutting down");
+        }
+    }
+
+    private Result prepare(App app, ClientManifest manifest, BundleFiles files, Path scripts)
+            throws IOException, PublishRefusal, InterruptedException {
+        PublishedKind kind = manifest.mode();
+        if (kind.serving().equals(PublishedKind.Serving.SHINY))
+            return new Unavailable("this is a Shiny app for R; set `kind: shiny`, without `framework` or `entrypoint`");
+        if (kind.hasFixedPrefix() && app.launching().seats() > 1)
+            return new Unavailable("users cannot share a session of this framework; remove the setting `seats`");
+        Map<String, String> environment = new HashMap<>(Map.of("PYTHONUNBUFFERED", "1"));
+        environment.put("R_PROFILE_USER", scripts.resolve("profile.R").toString());
+        if (!app.environment().containsKey("PATH")) environment.put("PATH", searchPath(manifest, files));
+        environment.putAll(app.environment());
+        environment.put("CARREL_ENTRY", files.entry(kind, manifest.entry()));
+        List<String> command = new ArrayList<>();
+        if (kind.rendering() != PublishedKind.Rendering.NONE)
+            command.addAll(List.of(
+                    "sh",
+                    scripts.resolve("render-first.sh").toString(),
+                    kind.rendering().word()));
+        command.addAll(kind.serving().command(scripts));
+        return new Ready(command, environment, ToolDirectory.sessionScripts());
+    }
+
+    private String searchPath(ClientManifest manifest, BundleFiles files)
+            throws IOException, PublishRefusal, InterruptedException {
+        if (manifest.mode().isPages()) machine.require("perl");
+        if (manifest.mode().needsPandoc()) machine.require("pandoc");
+        List<String> path = new ArrayList<>();
+        for (Tool tool : manifest.tools().keySet())
+            path.add(String.valueOf(program(tool, manifest, files).getParent()));
+        // The R in /usr/bin must not bring the Python in /usr/bin to the front.
+        path.sort(Comparator.comparing(MachineTools.PATH::contains));
+        path.addAll(MachineTools.PATH);
+        return path.stream().distinct().collect(Collectors.joining(":"));
+    }
+
+    private Path program(Tool tool, ClientManifest manifest, BundleFiles files)
+            throws IOException, PublishRefusal, InterruptedException {
+        // A virtual environment belongs to the app's author, so only sessions may run its Python.
+        if (tool == Tool.PYTHON)
+            for (String name : VIRTUAL_ENVIRONMENTS) {
+                Path python = files.top().resolve(name).resolve("bin/python3");
+                if (Files.isExecutable(python)) return python;
+            }
+        List<String> required = manifest.mode().packages(tool);
+        InstalledTool chosen = machine.choose(
+                tool,
+                VersionWish.ANY,
+                Comparator.comparing((InstalledTool it) -> it.missing(required).size())
+                        .thenComparing(PythonPreference.of(tool, manifest, files)));
+        List<String> missing = chosen.missing(required);
+        if (missing.isEmpty()) return chosen.program();
+        throw new PublishRefusal(
+                400,
+                tool + " on this node is missing " + String.join(", ", missing) + "; run: "
+                        + InstallAdvice.ofThisMachine().command(chosen, missing, files));
+    }
+}

@@ -1,0 +1,88 @@
+package org.carrel.feature.publishing.build;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Tells an administrator how to install missing R or Python packages. A Debian package is named only if apt knows it.
+/// @param debianPackages the names of the R and Python packages in apt's lists
+record InstallAdvice(Set<String> debianPackages) {
+    private static final String APT_TIMEOUT_SECONDS = "15";
+    private static final List<String> PIP = List.of("pip");
+
+    /// Read once, when the first package is missing.
+    private static final class ThisMachine {
+        static final InstallAdvice ADVICE = new InstallAdvice(askApt());
+    }
+
+    static InstallAdvice ofThisMachine() {
+        return ThisMachine.ADVICE;
+    }
+
+    private static Set<String> askApt() {
+        ProcessBuilder apt = new ProcessBuilder("timeout", APT_TIMEOUT_SECONDS, "apt-cache", "pkgnames")
+                .redirectError(ProcessBuilder.Redirect.DISCARD);
+        try (var names = apt.start().inputReader()) {
+            return names.lines()
+                    .filter(name -> name.startsWith("r-") || name.startsWith("python3-"))
+                    .collect(Collectors.toUnmodifiableSet());
+        } catch (IOException | UncheckedIOException unavailable) {
+            return Set.of();
+        }
+    }
+
+    /// Continues the sentence "ask an administrator to …".
+    String instruction(InstalledTool tool, List<String> packages) {
+        List<String> others = withoutDebianPackage(tool, packages);
+        if (others.isEmpty()) return "run: " + aptCommand(tool, packages);
+        return "install " + String.join(", ", others) + " for " + tool.program()
+                + (others.size() == packages.size() ? "" : ", and run: " + aptCommand(tool, packages));
+    }
+
+    /// A shell command that installs a framework for an app in a directory.
+    String command(InstalledTool tool, List<String> packages, BundleFiles app) {
+        if (withoutDebianPackage(tool, packages).isEmpty()) return aptCommand(tool, packages);
+        if (tool.tool() == Tool.R)
+            return quoted(tool.program()) + " -e 'install.packages(c(\"" + String.join("\", \"", packages) + "\"))'";
+        // pip refuses to change the system's Python (PEP 668).
+        boolean lacksPip =
+                !tool.missing(PIP).isEmpty() && withoutDebianPackage(tool, PIP).isEmpty();
+        return (lacksPip ? aptCommand(tool, PIP) + " && " : "") + "cd " + quoted(app.top()) + " && "
+                + quoted(tool.program()) + " -m venv --system-site-packages --without-pip .venv"
+                + " && .venv/bin/python3 -m pip install " + String.join(" ", packages)
+                + (app.has("requirements.txt") ? " -r requirements.txt" : "");
+    }
+
+    static String quoted(Path path) {
+        String text = path.toString();
+        return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    }
+
+    private List<String> withoutDebianPackage(InstalledTool tool, List<String> packages) {
+        return packages.stream()
+                .filter(name -> debianPackage(tool, name).isEmpty())
+                .toList();
+    }
+
+    private String aptCommand(InstalledTool tool, List<String> packages) {
+        return packages.stream()
+                .flatMap(name -> debianPackage(tool, name).stream())
+                .collect(Collectors.joining(" ", "apt-get install ", ""));
+    }
+
+    private Optional<String> debianPackage(InstalledTool tool, String name) {
+        // Other installations of R and Python do not see Debian's packages.
+        if (!tool.program().startsWith("/usr/bin")) return Optional.empty();
+        String suffix = name.toLowerCase(Locale.ROOT).replace('_', '-').replaceFirst("^python-", "");
+        return (tool.tool() == Tool.R ? Stream.of("r-cran-", "r-bioc-") : Stream.of("python3-"))
+                .map(prefix -> prefix + suffix)
+                .filter(debianPackages::contains)
+                .findFirst();
+    }
+}

@@ -1,0 +1,36 @@
+package org.carrel.feature.publishing.build;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+
+/// The operating system, as far as compiled packages depend on it.
+/// @param name     `debian 12 amd64`
+/// @param codename by which package managers know it: `bookworm`, `rhel9`; empty where it has none
+record MachineSystem(String name, String codename) {
+    static MachineSystem ofThisMachine() throws IOException {
+        Path file = Path.of("/etc/os-release");
+        return of(Files.exists(file) ? Files.readString(file) : "", System.getProperty("os.arch"));
+    }
+
+    /// @param release as os-release(5)
+    static MachineSystem of(String release, String architecture) {
+        Map<String, String> fields = new HashMap<>();
+        release.lines()
+                .map(line -> line.replace("\"", "").split("=", 2))
+                .filter(field -> field.length == 2)
+                .forEach(field -> fields.put(field[0], field[1]));
+        String id = fields.getOrDefault("ID", "linux");
+        String version = fields.getOrDefault("VERSION_ID", "");
+        String codename = fields.getOrDefault("VERSION_CODENAME", "");
+        // its minor versions run each other's programs
+        if ((id + " " + fields.get("ID_LIKE")).contains("rhel")) {
+            version = version.replaceFirst("\\..*", "");
+            // Posit Package Manager names versions 7 and 8 after CentOS (r-lib/pkgcache, R/onload.R).
+            codename = (version.matches("[78]") ? "centos" : "rhel") + version;
+        }
+        return new MachineSystem(id + " " + (version.isEmpty() ? codename : version) + " " + architecture, codename);
+    }
+}

@@ -1,0 +1,44 @@
+package org.carrel.feature.publishing.build;
+
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.carrel.feature.publishing.service.PublishRefusal;
+
+/// Ranks the Pythons of a node for one app. The files are only skimmed: a word that is no package is missing from
+/// every Python, so it does not change the order.
+final class PythonPreference {
+    private static final int MAX_NAMES = 1000;
+    private static final Pattern REQUIRES_PYTHON = Pattern.compile("(?m)^requires-python *= *[\"']([^\"']{1,50})");
+    private static final Pattern DEPENDENCY = Pattern.compile("(?m)(?:^|[\"'])([A-Za-z][\\w.-]{0,99})");
+    private static final Pattern IMPORT = Pattern.compile("(?m)(?:^|\")\\h{0,16}(?:import|from) (\\w{1,100})");
+
+    private PythonPreference() {}
+
+    /// The best comes first: it meets `requires-python`, has the framework, and has most of the other packages.
+    static Comparator<InstalledTool> of(Tool tool, ClientManifest manifest, BundleFiles files)
+            throws IOException, PublishRefusal {
+        if (tool != Tool.PYTHON) return MachineTools.NO_PREFERENCE;
+        String project = files.beginningOf(PythonPackages.PYPROJECT);
+        String entry = files.entry(manifest.mode(), manifest.entry());
+        String source = files.beginningOf(files.has(entry) ? entry : entry.split(":")[0].replace('.', '/') + ".py");
+        List<String> mentioned = Stream.concat(
+                        find(IMPORT, source),
+                        find(DEPENDENCY, files.beginningOf(manifest.requirements()) + "\n" + project))
+                .distinct()
+                .limit(MAX_NAMES)
+                .toList();
+        VersionWish wish = new VersionWish(
+                "", find(REQUIRES_PYTHON, project).findFirst().orElse("").replace(" ", ""));
+        return Comparator.comparing((InstalledTool python) -> !wish.allows(python.version()))
+                .thenComparing(
+                        python -> python.missing(manifest.mode().packages(tool)).size())
+                .thenComparing(python -> python.missing(mentioned).size());
+    }
+
+    private static Stream<String> find(Pattern pattern, String text) {
+        return pattern.matcher(text).results().map(match -> match.group(1));
+    }
+}

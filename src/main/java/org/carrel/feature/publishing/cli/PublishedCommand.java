@@ -1,0 +1,399 @@
+package org.carrel.feature.publishing.cli;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.carrel.base.json.Items;
+import org.carrel.base.json.Json;
+import org.carrel.cli.CommandEnvironment;
+import org.carrel.cli.Exit;
+import org.carrel.cli.Failure;
+import org.carrel.cli.Formatting;
+import org.carrel.cli.ServerOptions;
+import org.carrel.config.detection.BundleKind;
+import org.carrel.feature.publishing.web.PublishedDeployment;
+import org.carrel.feature.publishing.web.PublishedDeploymentRequest;
+import org.carrel.feature.publishing.web.PublishedInfo;
+import org.carrel.feature.publishing.web.PublishedPermissions;
+import org.carrel.feature.publishing.web.PublishedPermissionsRequest;
+import org.carrel.feature.publishing.web.PublishedSummary;
+import org.carrel.feature.publishing.web.PublishedVersion;
+import org.carrel.web.api.ApiClient;
+import org.carrel.web.api.ApiWords;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `carrel published`, and `carrel published versions | use | back | allow | disallow | delete`
+@Command(
+        name = "published",
+        description = {"List and manage your published apps.", "Administrators see the published apps of all users."},
+        synopsisSubcommandLabel = "[COMMAND]",
+        footer = {
+            "",
+            "Example:",
+            "  carrel published",
+            "  carrel published back tides",
+            "",
+            "For help on a command, run: carrel published COMMAND --help"
+        })
+public final class PublishedCommand implements Callable<Integer> {
+    private final CommandEnvironment environment;
+
+    @Mixin
+    ServerOptions server = new ServerOptions();
+
+    private PublishedCommand(CommandEnvironment environment) {
+        this.environment = environment;
+    }
+
+    public static CommandLine line(CommandEnvironment environment) {
+        return new CommandLine(new PublishedCommand(environment))
+                .addSubcommand("versions", new Versions(environment))
+                .addSubcommand("use", new Use(environment))
+                .addSubcommand("back", new Back(environment))
+                .addSubcommand("allow", new Allow(environment))
+                .addSubcommand("disallow", new Disallow(environment))
+                .addSubcommand("delete", new Delete(environment));
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        List<PublishedSummary> apps =
+                server.publishingClient(environment).list(ApiWords.PUBLISHED, PublishedSummary.class);
+        if (server.json) environment.out().println(Json.pretty(new Items<>(apps)));
+        else if (apps.isEmpty())
+            environment.out().println("You have no published apps. To publish one, run: carrel publish DIRECTORY");
+        else
+            Formatting.table(
+                            List.of("APP", "TITLE", "LIVE", "CHANGED", "OWNERS", "OPEN TO"),
+                            apps.stream().map(this::row).toList(),
+                            false)
+                    .forEach(environment.out()::println);
+        return Exit.OK.code();
+    }
+
+    private List<String> row(PublishedSummary app) {
+        return List.of(
+                app.app(),
+                app.title(),
+                Objects.toString(app.live(), "-") + (app.building() ? " (building)" : ""),
+                Formatting.ago(app.changed(), environment.clock().instant()),
+                String.join(", ", app.permissions().owners()),
+                audience(app.permissions())
+                        + (app.heldBack() ? " (once an administrator marks the app as trusted)" : ""));
+    }
+
+    /// @param app what the catalog calls it, or its GUID
+    static PublishedInfo find(ApiClient client, String app) throws IOException, Failure {
+        if (!app.matches("[A-Za-z0-9_-]{1,64}"))
+            throw new Failure(
+                    Exit.USAGE,
+                    "\"" + Formatting.clean(app)
+                            + "\" is not a valid app name. Use a name from the APP column of \"carrel published\".");
+        return client.get(ApiWords.PUBLISHED + "/" + app, PublishedInfo.class);
+    }
+
+    static boolean isOwnersOnly(PublishedPermissions who) {
+        return !who.everybody() && who.users().isEmpty() && who.groups().isEmpty();
+    }
+
+    private static String audience(PublishedPermissions who) {
+        if (who.everybody()) return "all signed-in users";
+        if (isOwnersOnly(who)) return "owners only";
+        return String.join(
+                ", ",
+                Stream.concat(who.users().stream(), who.groups().stream().map(group -> "group " + group))
+                        .toList());
+    }
+
+    /// What is done with one app.
+    abstract static class OfOne implements Callable<Integer> {
+        final CommandEnvironment environment;
+
+        @Mixin
+        ServerOptions server = new ServerOptions();
+
+        @CommandLine.ParentCommand
+        @Nullable
+        PublishedCommand parent;
+
+        @Parameters(index = "0", paramLabel = "APP", description = "Name of the app, as shown by `carrel published`.")
+        String name = "";
+
+        OfOne(CommandEnvironment environment) {
+            this.environment = environment;
+        }
+
+        @Override
+        public Integer call() throws IOException, Failure, InterruptedException {
+            if (parent != null) server.inherit(parent.server);
+            ApiClient client = server.publishingClient(environment);
+            PublishedInfo now = ask(client, find(client, name));
+            if (server.json) environment.out().println(Json.pretty(now));
+            else said(now).forEach(line -> environment.out().println(Formatting.clean(line)));
+            return Exit.OK.code();
+        }
+
+        abstract PublishedInfo ask(ApiClient client, PublishedInfo app)
+                throws IOException, Failure, InterruptedException;
+
+        abstract List<String> said(PublishedInfo now);
+
+        static String path(PublishedInfo app) {
+            return ApiWords.PUBLISHED + "/" + app.guid();
+        }
+    }
+
+    @Command(
+            name = "versions",
+            description = "List the versions of an app, newest first.",
+            footer = {"", "Example:", "  carrel published versions tides"})
+    static final class Versions extends OfOne {
+        Versions(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        @Override
+        PublishedInfo ask(ApiClient client, PublishedInfo app) {
+            return app;
+        }
+
+        @Override
+        List<String> said(PublishedInfo now) {
+            return Formatting.table(
+                    List.of("VERSION", "STATE", "KIND", "BY", "UPLOADED", "SIZE", "PREVIEW"),
+                    now.versions().stream().map(this::row).toList(),
+                    false);
+        }
+
+        private List<String> row(PublishedVersion version) {
+            return List.of(
+                    Integer.toString(version.number()),
+                    version.live() ? "live" : version.state(),
+                    BundleKind.wordFor(version.kind()),
+                    version.by(),
+                    Formatting.ago(version.at(), environment.clock().instant()),
+                    Formatting.bytes(version.bytes()),
+                    Objects.toString(version.previewUrl(), "-"));
+        }
+    }
+
+    /// Makes a version the live one.
+    abstract static class Switch extends OfOne {
+        Switch(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        abstract int version(PublishedInfo app) throws Failure;
+
+        @Override
+        PublishedInfo ask(ApiClient client, PublishedInfo app) throws IOException, Failure, InterruptedException {
+            PublishedDeployment begun = client.post(
+                    path(app) + "/deployments",
+                    new PublishedDeploymentRequest(version(app), false),
+                    PublishedDeployment.class);
+            if (!begun.state().equals(PublishedDeployment.SUCCEEDED))
+                new ConnectCalls(client).await(begun.id(), environment.err()::println);
+            return find(client, app.guid());
+        }
+
+        @Override
+        List<String> said(PublishedInfo now) {
+            return List.of("New sessions of " + now.app() + " use version " + now.live()
+                    + ". Running sessions keep their current version.");
+        }
+    }
+
+    @Command(
+            name = "use",
+            description = "Make a version live, building it first if necessary.",
+            footer = {"", "Example:", "  carrel published use tides 3"})
+    static final class Use extends Switch {
+        @Parameters(
+                index = "1",
+                paramLabel = "VERSION",
+                description = "Version number, as shown by `carrel published versions`.")
+        int number;
+
+        Use(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        @Override
+        int version(PublishedInfo app) {
+            return number;
+        }
+    }
+
+    @Command(
+            name = "back",
+            description = {
+                "Roll back to the previous live version.",
+                "The rollback takes effect immediately. To undo the rollback, run the command again."
+            },
+            footer = {"", "Example:", "  carrel published back tides"})
+    static final class Back extends Switch {
+        Back(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        @Override
+        int version(PublishedInfo app) throws Failure {
+            Integer former = app.former();
+            if (former != null) return former;
+            throw new Failure(
+                    Exit.FAILED,
+                    "There is no previous live version to roll back to. To"
+                            + " list the versions, run: carrel published versions " + name);
+        }
+    }
+
+    /// Changes who may open or own an app.
+    abstract static class Permit extends OfOne {
+        @Parameters(
+                index = "1..*",
+                paramLabel = "USER",
+                description = "Names of the users who should gain or lose access to the app.")
+        List<String> users = new ArrayList<>();
+
+        @Option(
+                names = "--group",
+                paramLabel = "GROUP",
+                split = ",",
+                description = "Change access for the members of this group.")
+        List<String> groups = new ArrayList<>();
+
+        @Option(names = "--everybody", description = "Change access for all signed-in users.")
+        boolean everybody;
+
+        @Option(
+                names = "--owner",
+                paramLabel = "USER",
+                split = ",",
+                description = "Add or remove this user as an owner of the app. Owners can deploy and modify the app.")
+        List<String> owners = new ArrayList<>();
+
+        Permit(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        abstract List<String> changed(List<String> old, List<String> named) throws Failure;
+
+        abstract boolean allows();
+
+        @Override
+        PublishedInfo ask(ApiClient client, PublishedInfo app) throws IOException, Failure {
+            if (users.isEmpty() && groups.isEmpty() && owners.isEmpty() && !everybody)
+                throw new Failure(Exit.USAGE, "Specify at least one user, or use --group, --owner or --everybody.");
+            PublishedPermissions old = app.permissions();
+            return client.post(
+                    path(app) + "/permissions",
+                    new PublishedPermissionsRequest(
+                            owners.isEmpty() ? null : changed(old.owners(), owners),
+                            everybody ? allows() : null,
+                            users.isEmpty() ? null : changed(old.users(), users),
+                            groups.isEmpty() ? null : changed(old.groups(), groups)),
+                    PublishedInfo.class);
+        }
+
+        @Override
+        List<String> said(PublishedInfo now) {
+            List<String> lines = new ArrayList<>();
+            lines.add("Owners:  " + String.join(", ", now.permissions().owners()));
+            lines.add("Open to: " + audience(now.permissions()));
+            if (now.heldBack())
+                lines.add("Other users cannot open this app until an administrator marks it as trusted. The app"
+                        + " shares the portal's host name and port, so it could use the portal with those users'"
+                        + " permissions.");
+            return lines;
+        }
+    }
+
+    @Command(
+            name = "allow",
+            description = "Give users access to an app, or add owners.",
+            footer = {
+                "",
+                "Example:",
+                "  carrel published allow tides ben --group lab",
+                "  carrel published allow tides --owner eva"
+            })
+    static final class Allow extends Permit {
+        Allow(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        @Override
+        List<String> changed(List<String> old, List<String> named) {
+            return Stream.concat(old.stream(), named.stream()).distinct().toList();
+        }
+
+        @Override
+        boolean allows() {
+            return true;
+        }
+    }
+
+    @Command(
+            name = "disallow",
+            description = "Remove users' access to an app, or remove owners.",
+            footer = {"", "Example:", "  carrel published disallow tides --everybody"})
+    static final class Disallow extends Permit {
+        Disallow(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        /// A slip of the finger must not look as if somebody had been shut out.
+        @Override
+        List<String> changed(List<String> old, List<String> named) throws Failure {
+            for (String one : named)
+                if (!old.contains(one))
+                    throw new Failure(
+                            Exit.NOT_FOUND,
+                            "\"" + Formatting.clean(one)
+                                    + "\" does not have the permission that you tried to remove. Nothing was"
+                                    + " changed. To see the current permissions, run: carrel published");
+            return old.stream().filter(one -> !named.contains(one)).toList();
+        }
+
+        @Override
+        boolean allows() {
+            return false;
+        }
+    }
+
+    @Command(
+            name = "delete",
+            description =
+                    "Stop an app's sessions and permanently delete the app, including its versions and variables.",
+            footer = {"", "Example:", "  carrel published delete tides"})
+    static final class Delete extends OfOne {
+        @Option(names = "--yes", description = "Skip the confirmation prompt.")
+        boolean yes;
+
+        Delete(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        @Override
+        PublishedInfo ask(ApiClient client, PublishedInfo app) throws IOException, Failure {
+            String question = "Delete \"" + app.title() + "\" with all its versions, and stop its sessions? [y/N] ";
+            if (!yes && !environment.isAgreed(Formatting.clean(question)))
+                throw new Failure(Exit.FAILED, "The app was not deleted. To skip the confirmation prompt, use --yes.");
+            client.delete(path(app));
+            return app;
+        }
+
+        @Override
+        List<String> said(PublishedInfo now) {
+            return List.of("Deleted " + now.app() + ".");
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package org.carrel.feature.publishing.legacy;
+
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.carrel.domain.app.SecretValue;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.feature.publishing.model.AccountNames;
+import org.carrel.feature.publishing.model.AppNames;
+import org.carrel.feature.publishing.model.AppRecord;
+import org.carrel.feature.publishing.model.AppVersion;
+import org.carrel.feature.publishing.model.Deployment;
+import org.carrel.feature.publishing.model.Permissions;
+import org.carrel.feature.publishing.model.PublishedApp;
+import org.carrel.feature.publishing.model.VersionHistory;
+import org.carrel.domain.replication.ChangeCounts;
+import org.carrel.domain.user.UserId;
+import org.carrel.auth.identity.Accounts;
+import org.carrel.feature.publishing.service.ListedAccounts;
+
+/// A published app as the earlier versions store and send it. The names of all components are their format.
+public record LegacyApp(
+        String guid,
+        int id,
+        UserId publisher,
+        Instant created,
+        Stamped<AppNames> names,
+        Stamped<Permissions> permissions,
+        Stamped<Boolean> trusted,
+        StampedVariables variables,
+        History history,
+        boolean deleted) {
+
+    /// @param at the earlier versions keep the value with the highest number, and use the time in milliseconds
+    public record Stamped<T>(long at, T value) {}
+
+    /// @param byName a variable without a value was removed
+    public record StampedVariables(Map<String, Stamped<Optional<SecretValue>>> byName) {}
+
+    public record History(List<AppVersion> versions, List<TimedDeployment> deployments, Set<UserId> uploaders) {
+        VersionHistory current() {
+            return VersionHistory.NONE.merged(new VersionHistory(
+                    versions, deployments.stream().map(TimedDeployment::current).toList()));
+        }
+    }
+
+    /// A deployment that is ordered by its time.
+    public record TimedDeployment(
+            String id,
+            int version,
+            UserId by,
+            Instant at,
+            boolean activates,
+            Optional<NodeName> builder,
+            Deployment.Outcome outcome) {
+        static TimedDeployment of(Deployment it) {
+            return new TimedDeployment(
+                    it.id(), it.version(), it.by(), it.at(), it.activates(), it.builder(), it.outcome());
+        }
+
+        public Deployment current() {
+            return new Deployment(id, at.toEpochMilli(), version, by, at, activates, builder, outcome);
+        }
+    }
+
+    /// The request to build a version. The builder does not store the app, so its stamps do not matter.
+    public record Build(LegacyApp app, TimedDeployment deployment) {
+        public static Build of(PublishedApp app, Deployment deployment) {
+            return new Build(LegacyApp.of(app, ChangeCounts.NONE), TimedDeployment.of(deployment));
+        }
+    }
+
+    /// @param changes become the stamps
+    static LegacyApp of(PublishedApp app, ChangeCounts changes) {
+        Map<String, Stamped<Optional<SecretValue>>> variables = new HashMap<>();
+        app.variables()
+                .byName()
+                .forEach((name, variable) ->
+                        variables.put(name, new Stamped<>(changes.of(AppRecord.variablePart(name)), variable.value())));
+        List<TimedDeployment> deployments =
+                app.history().deployments().stream().map(TimedDeployment::of).toList();
+        return new LegacyApp(
+                app.guid(),
+                app.id(),
+                app.publisher(),
+                app.created(),
+                new Stamped<>(changes.of(AppRecord.LABELS), app.names()),
+                new Stamped<>(changes.of(AppRecord.RIGHTS), acceptable(app.guid(), app.permissions())),
+                new Stamped<>(changes.of(AppRecord.TRUST), app.trusted()),
+                new StampedVariables(variables),
+                new History(app.history().versions(), deployments, app.authors()),
+                app.deleted());
+    }
+
+    /// The earlier versions reject an app without an owner, and lists that a merge has made too long.
+    private static Permissions acceptable(String guid, Permissions permissions) {
+        Set<UserId> owners = permissions.owners().isEmpty() ? Set.of(placeholderOwner(guid)) : permissions.owners();
+        return new Permissions(
+                limited(owners), permissions.everybody(), limited(permissions.users()), limited(permissions.groups()));
+    }
+
+    static UserId placeholderOwner(String guid) {
+        return new UserId("_no-owner." + guid);
+    }
+
+    private static <T extends Comparable<? super T>> Set<T> limited(Set<T> all) {
+        return all.stream().sorted().limit(Permissions.MOST).collect(Collectors.toSet());
+    }
+
+    /// The app for a build, which needs no account IDs.
+    public PublishedApp view() {
+        AccountNames byName = new ListedAccounts(Accounts.BY_NAME);
+        return new AppImport(this, byName).into(Optional.empty()).view(byName);
+    }
+}

@@ -1,0 +1,43 @@
+package org.carrel.feature.publishing.model;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.carrel.domain.app.AppId;
+
+/// The address of a published app: its name in the catalog and in URLs.
+/// @param movedFrom the address that the app lost to another app, until the app is published again
+public record AppAddress(AppId id, Optional<AppId> movedFrom) {
+    private static final int MAX_PREFIX_LENGTH = 33;
+    private static final int SUFFIX_LENGTH = 6;
+
+    public static AppAddress of(AppId id) {
+        return new AppAddress(id, Optional.empty());
+    }
+
+    /// Finds new addresses for apps that were given the same address on both sides of a partition. The oldest app
+    /// keeps the address. The result depends only on the records, so it is the same on every node.
+    /// @return the new addresses, by GUID
+    public static Map<String, AppAddress> resolveConflicts(Collection<AppRecord> apps) {
+        Set<AppId> taken = new HashSet<>();
+        apps.forEach(app -> taken.add(app.labels().address().value().id()));
+        Set<AppId> claimed = new HashSet<>();
+        Map<String, AppAddress> moved = new HashMap<>();
+        for (AppRecord app : apps.stream().sorted(AppRecord.OLDEST_FIRST).toList()) {
+            AppId wanted = app.labels().address().value().id();
+            if (app.deleted() || claimed.add(wanted)) continue;
+            AppId other = withSuffix(wanted, app.guid()).unlike(taken);
+            taken.add(other);
+            moved.put(app.guid(), new AppAddress(other, Optional.of(wanted)));
+        }
+        return moved;
+    }
+
+    private static AppId withSuffix(AppId id, String guid) {
+        String prefix = id.value().substring(0, Math.min(id.value().length(), MAX_PREFIX_LENGTH));
+        return new AppId(prefix + "-" + guid.substring(0, SUFFIX_LENGTH));
+    }
+}

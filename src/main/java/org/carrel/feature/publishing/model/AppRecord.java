@@ -1,0 +1,215 @@
+package org.carrel.feature.publishing.model;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.carrel.domain.Require;
+import org.carrel.domain.app.SecretValue;
+import org.carrel.domain.replication.ChangeCounts;
+import org.carrel.domain.replication.Right;
+import org.carrel.domain.replication.Rights;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.UserId;
+
+/// A published app in the replicated store. Any gateway may change its copy, and the copies are [#merged] until they
+/// agree. The names of the components are a storage format. In every method, `by` is the store's writer.
+/// @param guid      identifies the app forever
+/// @param id        identifies the app to older publishing clients
+/// @param trusted   whether an administrator allows the app to share the portal's origin (docs/adr/0004)
+/// @param uploaders of all versions, including versions that are no longer kept
+/// @param deleted   is final; the record stays so that a node that was off cannot bring the app back
+public record AppRecord(
+        String guid,
+        int id,
+        AccountId publisher,
+        Instant created,
+        AppLabels labels,
+        AppRights rights,
+        Right trusted,
+        Variables variables,
+        VersionHistory history,
+        Set<AccountId> uploaders,
+        boolean deleted,
+        ChangeCounts changes) {
+
+    public static final Comparator<AppRecord> OLDEST_FIRST =
+            Comparator.comparing(AppRecord::created).thenComparing(AppRecord::guid);
+
+    // the parts in `changes`
+    public static final String LABELS = "labels";
+    public static final String RIGHTS = "rights";
+    public static final String TRUST = "trust";
+
+    public static final Pattern GUID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+
+    public AppRecord {
+        Require.matching(GUID, guid, "an app GUID");
+        variables = deleted ? Variables.NONE : variables;
+        history = deleted ? VersionHistory.NONE : history;
+        uploaders = Set.copyOf(uploaders);
+    }
+
+    /// The part in `changes` for one variable.
+    public static String variablePart(String name) {
+        return "$" + name;
+    }
+
+    /// An app without a name, an owner or a version.
+    public static AppRecord empty(String guid, int id, AccountId publisher, Instant created) {
+        return new AppRecord(
+                guid,
+                id,
+                publisher,
+                created,
+                AppLabels.NONE,
+                AppRights.NONE,
+                Right.NEVER_GIVEN,
+                Variables.NONE,
+                VersionHistory.NONE,
+                Set.of(),
+                false,
+                ChangeCounts.NONE);
+    }
+
+    /// A new app that only its publisher can see.
+    public static AppRecord create(String guid, int id, AccountId publisher, AppNames names, Instant now, String by) {
+        AppRights rights =
+                new AppRights(Rights.of(Set.of(publisher.value())), Right.NEVER_GIVEN, Rights.NONE, Rights.NONE);
+        return empty(guid, id, publisher, now).named(names, by).with(rights, by);
+    }
+
+    /// The app with the names that its users have now.
+    public PublishedApp view(AccountNames accounts) {
+        Permissions permissions = rights.permissions(accounts);
+        Set<UserId> authors = Stream.concat(Stream.of(publisher), uploaders.stream())
+                .flatMap(account -> accounts.nameOf(account).stream())
+                .filter(permissions.owners()::contains)
+                .collect(Collectors.toSet());
+        return new PublishedApp(
+                guid,
+                id,
+                accounts.nameOf(publisher).orElseGet(publisher::firstName),
+                created,
+                labels.names(),
+                labels.description().value(),
+                permissions,
+                authors,
+                trusted.inForce(),
+                variables,
+                history.renumbered(),
+                deleted);
+    }
+
+    public AppRecord named(AppNames names, String by) {
+        return with(labels.set(names, changes.revisionOf(LABELS), by), by);
+    }
+
+    /// The change is not counted, because the versions that need `changes` have no descriptions.
+    public AppRecord described(String description, String by) {
+        return with(labels.described(description, by), rights, trusted, variables, changes);
+    }
+
+    public AppRecord at(AppAddress address, String by) {
+        return with(labels.at(address, changes.revisionOf(LABELS), by), by);
+    }
+
+    private AppRecord with(AppLabels next, String by) {
+        if (next.equals(labels)) return this;
+        return with(next, rights, trusted, variables, changes.increment(LABELS, by));
+    }
+
+    public AppRecord permitting(Permissions wanted, AccountNames accounts, String by) {
+        return with(rights.set(wanted, accounts, changes.revisionOf(RIGHTS), by), by);
+    }
+
+    private AppRecord with(AppRights next, String by) {
+        if (next.equals(rights)) return this;
+        return with(labels, next, trusted, variables, changes.increment(RIGHTS, by));
+    }
+
+    public AppRecord trusting(boolean wanted, String by) {
+        if (wanted == trusted.inForce()) return this;
+        Right next = changes.revisionOf(TRUST).set(trusted, wanted, by);
+        return with(labels, rights, next, variables, changes.increment(TRUST, by));
+    }
+
+    /// @param values a variable without a value is removed
+    public AppRecord setting(Map<String, Optional<SecretValue>> values, Instant now, String by) {
+        Variables next = variables.with(values, now, name -> changes.revisionOf(variablePart(name)), by);
+        ChangeCounts counts = changes;
+        for (String name : values.keySet())
+            if (!next.valueOf(name).equals(variables.valueOf(name))) counts = counts.increment(variablePart(name), by);
+        return with(labels, rights, trusted, next, counts);
+    }
+
+    /// Replaces the parts that `changes` counts.
+    public AppRecord with(
+            AppLabels labels, AppRights rights, Right trusted, Variables variables, ChangeCounts changes) {
+        return new AppRecord(
+                guid, id, publisher, created, labels, rights, trusted, variables, history, uploaders, deleted, changes);
+    }
+
+    public AppRecord with(VersionHistory next) {
+        return new AppRecord(
+                guid, id, publisher, created, labels, rights, trusted, variables, next, uploaders, deleted, changes);
+    }
+
+    public AppRecord withUploaders(Set<AccountId> more) {
+        return new AppRecord(
+                guid,
+                id,
+                publisher,
+                created,
+                labels,
+                rights,
+                trusted,
+                variables,
+                history,
+                union(uploaders, more),
+                deleted,
+                changes);
+    }
+
+    public AppRecord delete() {
+        return new AppRecord(
+                guid, id, publisher, created, labels, rights, trusted, variables, history, uploaders, true, changes);
+    }
+
+    /// Whether the change from `before` to this record must take effect even on a full disk.
+    public boolean takesAwayFrom(AppRecord before) {
+        return deleted && !before.deleted
+                || before.trusted.inForce() && !trusted.inForce()
+                || rights.lacksAnyOf(before.rights)
+                || !variables
+                        .values()
+                        .keySet()
+                        .containsAll(before.variables.values().keySet());
+    }
+
+    /// @param other has the same GUID
+    public AppRecord merged(AppRecord other) {
+        return new AppRecord(
+                guid,
+                id,
+                // Two nodes that import an app from an earlier version may find different accounts for its publisher.
+                publisher.compareTo(other.publisher) <= 0 ? publisher : other.publisher,
+                created,
+                labels.merged(other.labels),
+                rights.merged(other.rights),
+                trusted.merged(other.trusted),
+                variables.merged(other.variables),
+                history.merged(other.history),
+                union(uploaders, other.uploaders),
+                deleted || other.deleted,
+                changes.merged(other.changes));
+    }
+
+    private static Set<AccountId> union(Set<AccountId> one, Set<AccountId> other) {
+        return Stream.concat(one.stream(), other.stream()).collect(Collectors.toSet());
+    }
+}

@@ -1,0 +1,89 @@
+package org.carrel.feature.publishing.model;
+
+import static org.carrel.domain.Require.require;
+
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.carrel.domain.replication.LegacyRevision;
+import org.carrel.domain.replication.Right;
+import org.carrel.domain.replication.Rights;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.UserId;
+
+/// The [Permissions] of an app as they are stored. Each right is merged separately, and losing it wins.
+/// @param owners  by account ID
+/// @param viewers by account ID
+public record AppRights(Rights owners, Right everybody, Rights viewers, Rights groups) {
+    public static final AppRights NONE = new AppRights(Rights.NONE, Right.NEVER_GIVEN, Rights.NONE, Rights.NONE);
+
+    /// Leaves out removed accounts, so there may be no owner.
+    public Permissions permissions(AccountNames accounts) {
+        return new Permissions(
+                namesOf(owners, accounts), everybody.inForce(), namesOf(viewers, accounts), groups.inForce());
+    }
+
+    private static Set<UserId> namesOf(Rights rights, AccountNames accounts) {
+        return rights.inForce().stream()
+                .flatMap(id -> accounts.nameOf(new AccountId(id)).stream())
+                .collect(Collectors.toSet());
+    }
+
+    /// @throws IllegalArgumentException if no owner would remain, a removed user is added, or a list is too long
+    AppRights set(Permissions wanted, AccountNames accounts, LegacyRevision above, String by) {
+        require(
+                Math.max(
+                                wanted.owners().size(),
+                                Math.max(wanted.users().size(), wanted.groups().size()))
+                        <= Permissions.MOST,
+                "at most " + Permissions.MOST
+                        + " entries (owners, users and groups) can be listed; use a group to include more people");
+        Rights nextOwners = set(owners, wanted.owners(), accounts, above, by);
+        require(
+                !namesOf(nextOwners, accounts).isEmpty()
+                        || namesOf(owners, accounts).isEmpty(),
+                "an app must have at least one owner");
+        return new AppRights(
+                nextOwners,
+                above.set(everybody, wanted.everybody(), by),
+                set(viewers, wanted.users(), accounts, above, by),
+                above.set(groups, wanted.groups(), by));
+    }
+
+    /// A removed account keeps its entry, because an administrator may still hand its belongings to another user.
+    private static Rights set(
+            Rights rights, Set<UserId> wanted, AccountNames accounts, LegacyRevision above, String by) {
+        Set<String> ids = new HashSet<>(rights.inForce());
+        ids.removeIf(id -> accounts.nameOf(new AccountId(id))
+                .filter(name -> !wanted.contains(name))
+                .isPresent());
+        Set<UserId> listed = namesOf(rights, accounts);
+        for (UserId name : wanted)
+            if (!listed.contains(name)) ids.add(accountToAdd(name, accounts).value());
+        return above.set(rights, ids, by);
+    }
+
+    /// A removed user's name still leads to the removed account, whose rights go to nobody or to another user.
+    private static AccountId accountToAdd(UserId name, AccountNames accounts) {
+        AccountId account = accounts.idOf(name);
+        require(
+                accounts.nameOf(account).filter(name::equals).isPresent(),
+                "the user " + name + " was removed and cannot be given access; check the user name");
+        return account;
+    }
+
+    boolean lacksAnyOf(AppRights other) {
+        return other.everybody.inForce() && !everybody.inForce()
+                || !owners.inForce().containsAll(other.owners.inForce())
+                || !viewers.inForce().containsAll(other.viewers.inForce())
+                || !groups.inForce().containsAll(other.groups.inForce());
+    }
+
+    AppRights merged(AppRights other) {
+        return new AppRights(
+                owners.merged(other.owners),
+                everybody.merged(other.everybody),
+                viewers.merged(other.viewers),
+                groups.merged(other.groups));
+    }
+}

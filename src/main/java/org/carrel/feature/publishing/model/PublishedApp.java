@@ -1,0 +1,56 @@
+package org.carrel.feature.publishing.model;
+
+import java.time.Instant;
+import java.util.Set;
+import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Audience;
+import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.UserId;
+
+/// A published app at one moment, with user names in place of the account IDs of its [AppRecord].
+/// @param guid      identifies the app forever
+/// @param id        identifies the app to older publishing clients
+/// @param publisher who created the app. This is only a label: the name may belong to somebody else by now.
+/// @param authors   the owners who created the app or uploaded a version
+/// @param trusted   whether an administrator allows the app to share the portal's origin (docs/adr/0004)
+public record PublishedApp(
+        String guid,
+        int id,
+        UserId publisher,
+        Instant created,
+        AppNames names,
+        String description,
+        Permissions permissions,
+        Set<UserId> authors,
+        boolean trusted,
+        Variables variables,
+        VersionHistory history,
+        boolean deleted) {
+
+    public PublishedApp {
+        authors = Set.copyOf(authors);
+    }
+
+    public AppId app() {
+        return names.app();
+    }
+
+    /// Empty if all owners were removed.
+    public Set<UserId> owners() {
+        return permissions.owners();
+    }
+
+    /// Whether the app's pages may share the portal's origin in this user's browser. Anybody can be made an owner
+    /// without being asked, so only the authors count.
+    public boolean mayShareOriginFor(Owner user) {
+        return trusted || authors.contains(user);
+    }
+
+    /// Who may start the app. Until a version is live, only its owners may.
+    /// @param pathMode whether sessions have no origins of their own
+    public Audience audience(boolean pathMode) {
+        Audience audience = history.live().isPresent() ? permissions.audience() : Audience.only(owners(), Set.of());
+        if (pathMode && !trusted) audience = Audience.only(authors, Set.of());
+        return audience.managedByUsers(owners());
+    }
+}

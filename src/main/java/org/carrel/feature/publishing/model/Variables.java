@@ -1,0 +1,131 @@
+package org.carrel.feature.publishing.model;
+
+import static org.carrel.domain.Require.require;
+
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.carrel.domain.app.SecretValue;
+import org.carrel.domain.replication.Latest;
+import org.carrel.domain.replication.LegacyRevision;
+import org.carrel.domain.replication.Right;
+
+/// The variables of a published app. All are secret.
+/// @param byName includes removed variables, so that a node that was off cannot bring them back
+public record Variables(Map<String, Variable> byName) {
+    public static final Variables NONE = new Variables(Map.of());
+    public static final int MOST = 100;
+    /// of all names and values together
+    public static final int CHARACTERS_MOST = 32 * 1024;
+
+    /// including removed variables
+    private static final int MAX_NAMES = 2000;
+    private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,99}");
+    /// the variables that Carrel sets for each session
+    private static final Pattern OURS =
+            Pattern.compile("CARREL_.*|HOME|TMPDIR|PATH|R_LIBS|R_PROFILE_USER|PYTHONPATH|(RETICULATE|QUARTO)_PYTHON");
+
+    public Variables {
+        byName = Map.copyOf(byName);
+        for (String name : byName.keySet())
+            require(
+                    NAME.matcher(name).matches(),
+                    "a variable name can contain only letters, digits and `_`, and cannot start with a digit");
+    }
+
+    /// @param present revoked by a removal, which therefore wins over a concurrent change of the value
+    public record Variable(Latest<Setting> setting, Right present) {
+        public static final Variable UNSET =
+                new Variable(Latest.initial(new Setting(Optional.empty(), Instant.EPOCH)), Right.NEVER_GIVEN);
+
+        public Optional<SecretValue> value() {
+            return setting.value().secret().filter(_ -> present.inForce());
+        }
+
+        Variable set(Optional<SecretValue> next, Instant now, LegacyRevision above, String by) {
+            return new Variable(
+                    above.set(setting, new Setting(next, now), by), above.set(present, next.isPresent(), by));
+        }
+
+        Variable merged(Variable other) {
+            return new Variable(setting.merged(other.setting), present.merged(other.present));
+        }
+    }
+
+    /// @param at is only used for the build log, and never orders changes
+    public record Setting(Optional<SecretValue> secret, Instant at) {}
+
+    public Optional<SecretValue> valueOf(String name) {
+        return byName.getOrDefault(name, Variable.UNSET).value();
+    }
+
+    public SortedMap<String, SecretValue> values() {
+        SortedMap<String, SecretValue> values = new TreeMap<>();
+        byName.forEach((name, variable) -> variable.value().ifPresent(value -> values.put(name, value)));
+        return values;
+    }
+
+    /// Adds the variable that Posit Connect sets for R's config package, unless the publisher has set it. Source: that
+    /// package's vignette "Using config with Posit Connect".
+    public static Map<String, SecretValue> withDefaults(Map<String, SecretValue> values) {
+        Map<String, SecretValue> all = new HashMap<>(values);
+        all.putIfAbsent("R_CONFIG_ACTIVE", new SecretValue("rsconnect"));
+        return all;
+    }
+
+    public List<String> removedSince(Instant time) {
+        return byName.entrySet().stream()
+                .filter(each -> each.getValue().value().isEmpty()
+                        && each.getValue().setting().value().at().isAfter(time))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+
+    /// @param changes a variable without a value is removed
+    Variables with(
+            Map<String, Optional<SecretValue>> changes,
+            Instant now,
+            Function<String, LegacyRevision> above,
+            String by) {
+        Map<String, Variable> next = new HashMap<>(byName);
+        changes.forEach((name, value) -> {
+            require(
+                    value.isEmpty() || !OURS.matcher(name).matches(),
+                    "the variable " + name + " is set by Carrel; choose another name");
+            if (!value.equals(valueOf(name)))
+                next.put(name, next.getOrDefault(name, Variable.UNSET).set(value, now, above.apply(name), by));
+        });
+        Variables changed = new Variables(next);
+        // A merge can exceed the limits, and removing variables must still work then.
+        if (changes.values().stream().anyMatch(Optional::isPresent)) changed.requireWithinLimits();
+        return changed;
+    }
+
+    private void requireWithinLimits() {
+        require(
+                byName.size() <= MAX_NAMES,
+                "an app can use at most " + MAX_NAMES
+                        + " different variable names. The names of removed variables count toward this limit");
+        Map<String, SecretValue> values = values();
+        require(values.size() <= MOST, "an app can have at most " + MOST + " variables");
+        int characters = 0;
+        for (var one : values.entrySet()) {
+            require(one.getValue().value().indexOf('\0') < 0, "the value of " + one.getKey() + " contains a null byte");
+            characters += one.getKey().length() + one.getValue().value().length();
+        }
+        require(characters <= CHARACTERS_MOST, "the total size of an app's variables cannot exceed 32 KiB");
+    }
+
+    Variables merged(Variables other) {
+        Map<String, Variable> both = new HashMap<>(byName);
+        other.byName.forEach((name, variable) -> both.merge(name, variable, Variable::merged));
+        return new Variables(both);
+    }
+}

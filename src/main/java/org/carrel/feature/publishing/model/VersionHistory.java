@@ -1,0 +1,142 @@
+package org.carrel.feature.publishing.model;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The versions of a published app and their deployments. The live version is not stored. It follows from the
+/// deployments, so a failed version never becomes live, in whatever order the nodes receive them.
+/// @param versions    newest first
+/// @param deployments newest first
+public record VersionHistory(List<AppVersion> versions, List<Deployment> deployments) {
+    public static final VersionHistory NONE = new VersionHistory(List.of(), List.of());
+    /// How many built versions are kept, and how many unbuilt ones. The live version and its predecessor always stay.
+    public static final int VERSIONS_KEPT = 10;
+
+    static final int DEPLOYMENTS_KEPT = 30;
+
+    public VersionHistory {
+        versions = List.copyOf(versions);
+        deployments = List.copyOf(deployments);
+    }
+
+    public Optional<AppVersion> version(int id) {
+        return versions.stream().filter(it -> it.id() == id).findFirst();
+    }
+
+    public Optional<Deployment> deployment(String id) {
+        return deployments.stream().filter(it -> it.id().equals(id)).findFirst();
+    }
+
+    /// the newest first
+    public Stream<AppVersion> built() {
+        return versions.stream().filter(it -> it.release().isPresent());
+    }
+
+    /// What new sessions begin with.
+    public Optional<AppVersion> live() {
+        return lastActivations(deployments).stream().findFirst().flatMap(it -> version(it.version()));
+    }
+
+    /// What was live before.
+    public Optional<AppVersion> former() {
+        return lastActivations(deployments).stream().skip(1).findFirst().flatMap(it -> version(it.version()));
+    }
+
+    public int nextNumber() {
+        return versions.stream().mapToInt(AppVersion::number).max().orElse(0) + 1;
+    }
+
+    public long nextSequence() {
+        return deployments.isEmpty() ? 1 : deployments.getFirst().sequence() + 1;
+    }
+
+    /// The time to show for the next deployment. It is later than all others even if this node's clock is behind,
+    /// because earlier versions order deployments by time.
+    public Instant nextTime(Instant now) {
+        return deployments.stream()
+                .map(it -> it.at().plusMillis(1))
+                .reduce(now, (one, other) -> one.isAfter(other) ? one : other);
+    }
+
+    public VersionHistory with(AppVersion version) {
+        return merged(new VersionHistory(List.of(version), List.of()));
+    }
+
+    public VersionHistory with(Deployment deployment) {
+        return merged(new VersionHistory(List.of(), List.of(deployment)));
+    }
+
+    /// @param release what it has made, where it succeeded
+    public VersionHistory ended(Deployment deployment, Deployment.Outcome outcome, Optional<Release> release) {
+        List<AppVersion> built =
+                release.flatMap(made -> version(deployment.version()).map(it -> it.built(made))).stream()
+                        .toList();
+        return merged(new VersionHistory(built, List.of(deployment.ended(outcome))));
+    }
+
+    public VersionHistory merged(VersionHistory other) {
+        List<Deployment> done = Stream.concat(deployments.stream(), other.deployments.stream())
+                .collect(Collectors.toMap(Deployment::id, it -> it, Deployment::merged))
+                .values()
+                .stream()
+                .sorted(Comparator.comparingLong(Deployment::sequence)
+                        .thenComparing(Deployment::id)
+                        .reversed())
+                .toList();
+        List<AppVersion> all = Stream.concat(versions.stream(), other.versions.stream())
+                .collect(Collectors.toMap(AppVersion::id, it -> it, AppVersion::merged))
+                .values()
+                .stream()
+                .sorted(Comparator.comparingInt(AppVersion::number)
+                        .thenComparingInt(AppVersion::id)
+                        .reversed())
+                .toList();
+        return pruned(all, done);
+    }
+
+    /// Gives each version a number of its own, after two gateways have accepted uploads at the same time. This is a
+    /// change of its own and not part of merging, because its result depends on which versions a node has received.
+    public VersionHistory renumbered() {
+        List<AppVersion> oldestFirst = new ArrayList<>();
+        for (AppVersion version : versions.reversed())
+            oldestFirst.add(
+                    oldestFirst.isEmpty()
+                            ? version
+                            : version.numberedAtLeast(oldestFirst.getLast().number() + 1));
+        return new VersionHistory(oldestFirst.reversed(), deployments);
+    }
+
+    /// A node can drop an entry that it needs later, for example when a newer deployment is abandoned. The store
+    /// then sends the entry again from a node that still has it.
+    private static VersionHistory pruned(List<AppVersion> versions, List<Deployment> deployments) {
+        List<Deployment> activations = lastActivations(deployments);
+        List<Deployment> kept = deployments.stream()
+                .filter(it -> deployments.indexOf(it) < DEPLOYMENTS_KEPT || activations.contains(it))
+                .toList();
+        Set<Integer> needed = new HashSet<>();
+        for (Deployment one : kept) if (one.runs() || activations.contains(one)) needed.add(one.version());
+        for (boolean built : List.of(true, false))
+            versions.stream()
+                    .filter(it -> it.release().isPresent() == built)
+                    .limit(VERSIONS_KEPT)
+                    .forEach(it -> needed.add(it.id()));
+        return new VersionHistory(
+                versions.stream().filter(it -> needed.contains(it.id())).toList(), kept);
+    }
+
+    /// Of the live version and of the one before it.
+    private static List<Deployment> lastActivations(List<Deployment> newestFirst) {
+        Set<Integer> seen = new HashSet<>();
+        return newestFirst.stream()
+                .filter(it -> it.activates() && it.succeeded() && seen.add(it.version()))
+                .limit(2)
+                .toList();
+    }
+}

@@ -1,0 +1,206 @@
+package org.carrel.feature.publishing.service;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
+import org.carrel.domain.app.AppId;
+import org.carrel.feature.publishing.model.AccountNames;
+import org.carrel.feature.publishing.model.AppAddress;
+import org.carrel.feature.publishing.model.AppRecord;
+import org.carrel.feature.publishing.model.PublishedApp;
+import org.carrel.feature.publishing.model.Variables;
+import org.carrel.domain.user.UserId;
+import org.carrel.auth.identity.Accounts;
+import org.carrel.base.Troubles;
+import org.carrel.base.Troubles.Trouble;
+import org.carrel.cluster.store.NodeGroup;
+import org.carrel.cluster.store.RecordType;
+import org.carrel.cluster.store.ReplicatedMap;
+import org.carrel.cluster.store.WriteRefused;
+
+/// The published apps in the replicated store. Only gateways write them. Agents read whole records, because they need
+/// the variables to run an app and the permissions to admit its users.
+public final class PublishedAppStore implements Troubles {
+    /// including deleted apps
+    private static final int MAX_RECORDS = 50_000;
+
+    public static final RecordType<AppRecord> TYPE = RecordType.of(
+                    "published-apps", AppRecord.class, AppRecord::merged, MAX_RECORDS)
+            .readBy(NodeGroup.ALL_NODES)
+            .pruning()
+            .validIf((guid, app) -> app.guid().equals(guid));
+
+    private final ReplicatedMap<AppRecord> records;
+    private final Accounts accounts;
+    private final AccountNames names;
+    /// by GUID, to notice when a secret is replaced or removed
+    private final Map<String, Variables> lastVariables = new ConcurrentHashMap<>();
+    /// The file may contain old secrets from before this start.
+    private final AtomicBoolean hasOldSecrets = new AtomicBoolean(true);
+    private volatile long position;
+    private volatile Snapshot snapshot = Snapshot.NONE;
+
+    /// @param byGuid oldest first, including deleted apps
+    /// @param contested the addresses that an app had to leave
+    record Snapshot(long position, long accountsVersion, Map<String, PublishedApp> byGuid, Set<AppId> contested) {
+        static final Snapshot NONE = new Snapshot(-1, -1, Map.of(), Set.of());
+    }
+
+    public PublishedAppStore(ReplicatedMap<AppRecord> records, Accounts accounts) {
+        this.records = records;
+        this.accounts = accounts;
+        this.names = new ListedAccounts(accounts);
+        records.subscribe(this::changed);
+    }
+
+    private synchronized void changed(String guid, AppRecord app) {
+        Variables before = lastVariables.put(guid, app.variables());
+        if (before != null && !before.equals(app.variables())) hasOldSecrets.set(true);
+        position++;
+        notifyAll();
+    }
+
+    /// Increases with every change of a record.
+    long position() {
+        return position;
+    }
+
+    /// Returns when there is a change after this position, or after the timeout.
+    synchronized void awaitAfter(long after, Duration timeout) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        for (long left = timeout.toNanos(); left > 0 && position <= after; left = deadline - System.nanoTime())
+            TimeUnit.NANOSECONDS.timedWait(this, left);
+    }
+
+    /// The same object until an app or an account changes.
+    Snapshot snapshot() {
+        long now = position;
+        long accountsVersion = accounts.version();
+        Snapshot last = snapshot;
+        if (last.position() == now && last.accountsVersion() == accountsVersion) return last;
+        Map<String, PublishedApp> byGuid = new LinkedHashMap<>();
+        Set<AppId> contested = new HashSet<>();
+        for (AppRecord app : resolved()) {
+            byGuid.put(app.guid(), app.view(names));
+            app.labels().address().value().movedFrom().ifPresent(contested::add);
+        }
+        Snapshot next = new Snapshot(now, accountsVersion, byGuid, contested);
+        snapshot = next;
+        return next;
+    }
+
+    /// The records, oldest first, with unique addresses and version numbers.
+    private List<AppRecord> resolved() {
+        List<AppRecord> all =
+                records.all().values().stream().sorted(AppRecord.OLDEST_FIRST).toList();
+        Map<String, AppAddress> moved = AppAddress.resolveConflicts(all);
+        return all.stream().map(app -> resolved(app, moved)).toList();
+    }
+
+    private AppRecord resolved(AppRecord app, Map<String, AppAddress> moved) {
+        AppAddress address =
+                moved.getOrDefault(app.guid(), app.labels().address().value());
+        return app.at(address, writer()).with(app.history().renumbered());
+    }
+
+    /// Oldest first.
+    List<PublishedApp> all() {
+        return snapshot().byGuid().values().stream()
+                .filter(app -> !app.deleted())
+                .toList();
+    }
+
+    Optional<PublishedApp> find(String guid) {
+        return findIncludingDeleted(guid).filter(app -> !app.deleted());
+    }
+
+    Optional<PublishedApp> findIncludingDeleted(String guid) {
+        return Optional.ofNullable(snapshot().byGuid().get(guid));
+    }
+
+    boolean isContested(AppId address) {
+        return snapshot().contested().contains(address);
+    }
+
+    long countPublishedBy(UserId user) {
+        return records.all().values().stream()
+                .filter(app -> !app.deleted() && accounts.owns(user, app.publisher()))
+                .count();
+    }
+
+    AccountNames accounts() {
+        return names;
+    }
+
+    String writer() {
+        return records.writer();
+    }
+
+    PublishedApp create(AppRecord app) throws IOException {
+        records.update(app.guid(), _ -> app);
+        return findIncludingDeleted(app.guid()).orElseThrow();
+    }
+
+    /// A change that takes something away succeeds even on a full disk.
+    /// @param change receives the current record, and may be called twice
+    PublishedApp change(String guid, UnaryOperator<AppRecord> change) throws IOException {
+        saveResolvedConflicts();
+        try {
+            records.update(guid, known -> change.apply(known.orElseThrow()));
+        } catch (IOException unsaved) {
+            AppRecord before = records.get(guid).orElseThrow();
+            if (!change.apply(before).takesAwayFrom(before)) throw unsaved;
+            records.enforce(guid, known -> change.apply(known.orElseThrow()));
+        }
+        return findIncludingDeleted(guid).orElseThrow();
+    }
+
+    void awaitReplication() throws InterruptedException {
+        records.awaitReplication();
+    }
+
+    /// To be called after changes, including those from other nodes.
+    public void tidy(boolean isGateway) throws IOException {
+        if (isGateway) saveResolvedConflicts();
+        if (hasOldSecrets.getAndSet(false) && !records.compact()) hasOldSecrets.set(true);
+    }
+
+    /// Otherwise an app that had to move would return to the address when the other app is deleted.
+    private void saveResolvedConflicts() throws WriteRefused {
+        Map<String, AppAddress> moved =
+                AppAddress.resolveConflicts(List.copyOf(records.all().values()));
+        for (AppRecord app : records.all().values())
+            if (!resolved(app, moved).equals(app))
+                records.enforce(app.guid(), known -> resolved(known.orElseThrow(), moved));
+    }
+
+    @Override
+    public List<Trouble> present() {
+        return resolved().stream()
+                .filter(app -> !app.deleted())
+                .flatMap(app -> addressConflict(app).stream())
+                .limit(MOST)
+                .toList();
+    }
+
+    private Optional<Trouble> addressConflict(AppRecord app) {
+        AppAddress address = app.labels().address().value();
+        return address.movedFrom()
+                .map(lost -> new Trouble(
+                        "published",
+                        "two apps were published under the same name, " + lost
+                                + ", while the nodes could not reach each other. The app that "
+                                + app.view(names).publisher() + " published has moved to /app/" + address.id(),
+                        "tell the app's owners about the new address. This message"
+                                + " disappears when the app is published again or deleted"));
+    }
+}

@@ -1,0 +1,134 @@
+package org.carrel.feature.publishing.web;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.feature.publishing.model.AppVersion;
+import org.carrel.feature.publishing.model.Deployment;
+import org.carrel.feature.publishing.model.Permissions;
+import org.carrel.feature.publishing.model.PublishedApp;
+import org.carrel.feature.publishing.model.VersionHistory;
+import org.carrel.config.catalog.AppCatalog;
+import org.carrel.feature.publishing.service.Publishing;
+
+/// Published apps in the words of the REST interface. Those have no room for a digest, a release or a variable's value.
+public final class PublishedMapper {
+    private final Publishing publishing;
+    private final AppCatalog catalogue;
+
+    public PublishedMapper(Publishing publishing, AppCatalog catalogue) {
+        this.publishing = publishing;
+        this.catalogue = catalogue;
+    }
+
+    PublishedSummary summary(PublishedApp app) {
+        List<Deployment> deployments = app.history().deployments();
+        return new PublishedSummary(
+                app.guid(),
+                app.app().value(),
+                app.names().name(),
+                app.names().shown(),
+                url(app),
+                app.history().live().map(AppVersion::number).orElse(null),
+                deployments.stream().anyMatch(Deployment::runs),
+                deployments.isEmpty() ? app.created() : deployments.getFirst().at(),
+                permissions(app.permissions()),
+                isHeldBack(app));
+    }
+
+    PublishedInfo info(PublishedApp app) {
+        VersionHistory history = app.history();
+        return new PublishedInfo(
+                app.guid(),
+                app.app().value(),
+                app.names().name(),
+                app.names().shown(),
+                url(app),
+                app.publisher().value(),
+                app.created(),
+                history.live().map(AppVersion::number).orElse(null),
+                history.former().map(AppVersion::number).orElse(null),
+                isOffered(app),
+                permissions(app.permissions()),
+                List.copyOf(app.variables().values().keySet()),
+                app.trusted(),
+                isHeldBack(app),
+                history.versions().stream().map(it -> version(app, it)).toList(),
+                history.deployments().stream().map(it -> deployment(app, it)).toList(),
+                app.description());
+    }
+
+    static PublishedVersion version(PublishedApp app, AppVersion version) {
+        return new PublishedVersion(
+                version.number(),
+                version.by().value(),
+                version.at(),
+                version.bytes(),
+                version.requirements().mode(),
+                state(app.history(), version),
+                app.history().live().filter(it -> it.id() == version.id()).isPresent(),
+                version.release().isPresent() ? url(app) + "/" + version.previewName() : null);
+    }
+
+    static PublishedDeployment deployment(PublishedApp app, Deployment deployment) {
+        String error = deployment.outcome().error();
+        return new PublishedDeployment(
+                deployment.id(),
+                app.history()
+                        .version(deployment.version())
+                        .map(AppVersion::number)
+                        .orElse(null),
+                deployment.by().value(),
+                deployment.at(),
+                !deployment.activates(),
+                deployment.builder().map(NodeName::value).orElse(null),
+                switch (deployment.outcome().state()) {
+                    case RUNNING -> PublishedDeployment.RUNNING;
+                    case SUCCEEDED -> PublishedDeployment.SUCCEEDED;
+                    case FAILED, ABANDONED -> PublishedDeployment.FAILED;
+                },
+                error.isEmpty() ? null : error);
+    }
+
+    static PublishedLog log(Publishing.Task task) {
+        return new PublishedLog(deployment(task.app(), task.deployment()), task.lines(), task.next());
+    }
+
+    private static String state(VersionHistory history, AppVersion version) {
+        if (version.release().isPresent()) return "ready";
+        List<Deployment> attempts = history.deployments().stream()
+                .filter(it -> it.version() == version.id())
+                .toList();
+        if (attempts.isEmpty()) return "uploaded";
+        return attempts.stream().anyMatch(Deployment::runs) ? "building" : "failed";
+    }
+
+    private static PublishedPermissions permissions(Permissions permissions) {
+        return new PublishedPermissions(
+                sorted(permissions.owners()),
+                permissions.everybody(),
+                sorted(permissions.users()),
+                sorted(permissions.groups()));
+    }
+
+    private static List<String> sorted(Collection<?> names) {
+        return names.stream().map(Object::toString).sorted().toList();
+    }
+
+    private static String url(PublishedApp app) {
+        return "/app/" + app.app().value();
+    }
+
+    private boolean isHeldBack(PublishedApp app) {
+        return !app.audience(publishing.isPathMode()).equals(app.audience(false));
+    }
+
+    private boolean isOffered(PublishedApp app) {
+        Optional<String> guid = catalogue
+                .find(app.app())
+                .flatMap(entry -> entry.app().launching().published())
+                .map(it -> it.guid());
+        return guid.equals(Optional.of(app.guid()));
+    }
+}

@@ -1,0 +1,76 @@
+package org.carrel.feature.usage;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import org.carrel.domain.app.AppId;
+import org.carrel.feature.usage.model.PoolArrival;
+import org.carrel.domain.user.UserId;
+
+/// Arrivals at pools as rows. One that is entered again changes nothing.
+final class ArrivalTable {
+    private static final String COLUMNS = "pool, owner, began, ended, member_of, type, given";
+    private static final String WRITE = "insert into arrival (" + COLUMNS + ", version) values (?, ?, ?, ?, ?, ?, ?, ?)"
+            + " on conflict (pool, owner, began) do nothing";
+
+    private final Connection connection;
+
+    /// @param connection stays the caller's, its transactions too
+    ArrivalTable(Connection connection) {
+        this.connection = connection;
+    }
+
+    /// @param version of all of them
+    void write(Collection<PoolArrival> poolArrivals, long version) throws SQLException {
+        try (PreparedStatement row = connection.prepareStatement(WRITE)) {
+            for (PoolArrival poolArrival : poolArrivals) {
+                row.setString(1, poolArrival.pool().value());
+                row.setString(2, poolArrival.user().value());
+                row.setLong(3, poolArrival.from().toEpochMilli());
+                row.setLong(4, poolArrival.until().toEpochMilli());
+                row.setString(5, PeriodTable.text(poolArrival.groups()));
+                row.setString(6, poolArrival.type());
+                row.setInt(7, poolArrival.given() ? 1 : 0);
+                row.setLong(8, version);
+                row.addBatch();
+            }
+            row.executeBatch();
+        }
+    }
+
+    /// Of those who came in this time.
+    List<PoolArrival> read(Instant from, Instant until) throws SQLException {
+        return select("began >= ? and began < ?", from.toEpochMilli(), until.toEpochMilli());
+    }
+
+    /// @param after version before the first, `until` that of the last
+    List<PoolArrival> changed(long after, long until) throws SQLException {
+        return select("version > ? and version <= ?", after, until);
+    }
+
+    private List<PoolArrival> select(String where, long first, long second) throws SQLException {
+        try (PreparedStatement select =
+                connection.prepareStatement("select " + COLUMNS + " from arrival where " + where)) {
+            select.setLong(1, first);
+            select.setLong(2, second);
+            List<PoolArrival> poolArrivals = new ArrayList<>();
+            try (ResultSet row = select.executeQuery()) {
+                while (row.next())
+                    poolArrivals.add(new PoolArrival(
+                            new AppId(row.getString("pool")),
+                            new UserId(row.getString("owner")),
+                            PeriodTable.groups(row.getString("member_of")),
+                            row.getString("type"),
+                            Instant.ofEpochMilli(row.getLong("began")),
+                            Instant.ofEpochMilli(row.getLong("ended")),
+                            row.getInt("given") != 0));
+            }
+            return poolArrivals;
+        }
+    }
+}

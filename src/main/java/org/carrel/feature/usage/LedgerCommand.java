@@ -1,0 +1,196 @@
+package org.carrel.feature.usage;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.carrel.base.json.Json;
+import org.carrel.cli.CommandEnvironment;
+import org.carrel.cli.Exit;
+import org.carrel.cli.Failure;
+import org.carrel.cli.Formatting;
+import org.carrel.cli.ServerOptions;
+import org.carrel.feature.usage.UsageInfo.Line;
+import org.carrel.web.api.ApiClient;
+import org.carrel.web.api.ApiWords;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `carrel ledger`
+@Command(
+        name = "ledger",
+        description = {
+            "Report usage: hours, CPU, memory and cost.",
+            "The report covers the current month unless you specify dates."
+                    + " Administrators see the usage of all users; other users see only their own."
+        },
+        footer = {
+            "",
+            "Example:",
+            "  carrel ledger --by group --from 2026-11-01 --to 2026-11-30",
+            "  carrel ledger --by user --step month --from 2026-01-01 --csv > year.csv"
+        })
+public final class LedgerCommand implements Callable<Integer> {
+    private static final String HEAD = "name,from,until,waiting_seconds,booting_seconds,warm_seconds,used_seconds,"
+            + "idle_seconds,cpu_seconds,memory_gib_hours,money,starts,waited_seconds";
+    private static final DateTimeFormatter DAY = DateTimeFormatter.ofPattern("yyyy-MM-dd", Locale.ROOT);
+
+    private final CommandEnvironment environment;
+
+    @Mixin
+    ServerOptions server = new ServerOptions();
+
+    @Option(
+            names = "--by",
+            paramLabel = "WHAT",
+            description = "Group the report by `user`, `group`, `app`, `place` or `all` (default: `user`).")
+    Optional<String> by = Optional.empty();
+
+    @Option(
+            names = "--from",
+            paramLabel = "DAY",
+            description = "First day of the report. The default is the first"
+                    + " day of the month that contains the --to date.")
+    Optional<String> from = Optional.empty();
+
+    @Option(names = "--to", paramLabel = "DAY", description = "Last day to include in the report (default: today).")
+    Optional<String> to = Optional.empty();
+
+    @Option(
+            names = "--step",
+            paramLabel = "STEP",
+            description = "Print a separate row for each `hour`, `day`, `week` or `month`.")
+    Optional<String> step = Optional.empty();
+
+    @Option(names = "--user", paramLabel = "NAME", description = "Report only this user's usage.")
+    Optional<String> user = Optional.empty();
+
+    @Option(
+            names = "--app",
+            paramLabel = "APP",
+            description = "Report only the usage of this app. With --machines, this option takes a pool name.")
+    Optional<String> app = Optional.empty();
+
+    @Option(names = "--machines", description = "Report cloud instance usage instead of session usage.")
+    boolean machines;
+
+    @Option(names = "--csv", description = "Print the report as CSV.")
+    boolean csv;
+
+    public LedgerCommand(CommandEnvironment environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Integer call() throws IOException, Failure {
+        if (csv && server.json) throw new Failure(Exit.USAGE, "--csv and --json cannot be used together.");
+        ApiClient client = server.client(environment);
+        boolean ownOnly = user.isEmpty() && !server.seesAll(client, environment);
+        UsageInfo usage = client.get(ApiWords.USAGE + parameters(), UsageInfo.class);
+        if (server.json) environment.out().println(Json.pretty(usage));
+        else if (csv) printCsv(usage, environment.out());
+        else printTable(usage, ownOnly ? "You have no usage in this period." : "No usage was recorded in this period.");
+        if (!usage.silent().isEmpty())
+            environment
+                    .err()
+                    .println("warning: the report is incomplete because these nodes did not respond: "
+                            + Formatting.clean(String.join(", ", usage.silent())));
+        return Exit.OK.code();
+    }
+
+    private String parameters() {
+        List<String> parameters = new ArrayList<>();
+        by.ifPresent(value -> parameters.add("by=" + encoded(value)));
+        from.ifPresent(value -> parameters.add("from=" + encoded(value)));
+        to.ifPresent(value -> parameters.add("to=" + encoded(value)));
+        step.ifPresent(value -> parameters.add("step=" + encoded(value)));
+        user.ifPresent(value -> parameters.add("user=" + encoded(value)));
+        app.ifPresent(value -> parameters.add("app=" + encoded(value)));
+        if (machines) parameters.add("machines=true");
+        return parameters.isEmpty() ? "" : "?" + String.join("&", parameters);
+    }
+
+    private static String encoded(String value) {
+        return URLEncoder.encode(value, StandardCharsets.UTF_8);
+    }
+
+    private void printTable(UsageInfo usage, String nothing) {
+        boolean hasSteps = usage.items().stream()
+                .anyMatch(line ->
+                        !line.from().equals(usage.from()) || !line.until().equals(usage.until()));
+        boolean hasMoney = usage.items().stream().anyMatch(line -> line.money() > 0);
+        List<String> titles = new ArrayList<>(List.of(usage.by().toUpperCase(Locale.ROOT)));
+        if (hasSteps) titles.add("FROM");
+        titles.addAll(List.of("USED", "IDLE", "WARM", "BOOTING", "WAITING", "CPU", "MEMORY", "STARTS", "WAITED"));
+        if (hasMoney) titles.add("MONEY");
+        List<List<String>> rows = new ArrayList<>();
+        ZoneId zone = ZoneId.of(usage.zone());
+        for (Line line : usage.items()) rows.add(row(line, zone, hasSteps, hasMoney));
+        environment
+                .out()
+                .println(day(usage.from(), zone) + " to " + day(usage.until().minusMillis(1), zone));
+        if (rows.isEmpty()) environment.out().println(nothing);
+        else Formatting.table(titles, rows, false).forEach(environment.out()::println);
+    }
+
+    private static List<String> row(Line line, ZoneId zone, boolean hasSteps, boolean hasMoney) {
+        List<String> row = new ArrayList<>();
+        row.add(line.name().isEmpty() ? "-" : line.name());
+        if (hasSteps) row.add(line.from().atZone(zone).toLocalDateTime().toString());
+        for (double seconds : List.of(
+                line.usedSeconds(),
+                line.idleSeconds(),
+                line.warmSeconds(),
+                line.bootingSeconds(),
+                line.waitingSeconds(),
+                line.cpuSeconds())) row.add(time(seconds));
+        row.add(String.format(Locale.ROOT, "%.2f GiBh", line.memoryGibHours()));
+        row.add(Integer.toString(line.starts()));
+        row.add(time(line.waitedSeconds()));
+        if (hasMoney) row.add(String.format(Locale.ROOT, "%.2f", line.money()));
+        return row;
+    }
+
+    private static String time(double seconds) {
+        return seconds < 3600
+                ? String.format(Locale.ROOT, "%.1f min", seconds / 60)
+                : String.format(Locale.ROOT, "%.1f h", seconds / 3600);
+    }
+
+    private static String day(Instant time, ZoneId zone) {
+        return DAY.format(time.atZone(zone));
+    }
+
+    private static void printCsv(UsageInfo usage, PrintStream out) {
+        out.println(HEAD);
+        for (Line line : usage.items())
+            out.println(String.join(
+                    ",",
+                    Formatting.csv(line.name()),
+                    line.from().toString(),
+                    line.until().toString(),
+                    number(line.waitingSeconds()),
+                    number(line.bootingSeconds()),
+                    number(line.warmSeconds()),
+                    number(line.usedSeconds()),
+                    number(line.idleSeconds()),
+                    number(line.cpuSeconds()),
+                    number(line.memoryGibHours()),
+                    number(line.money()),
+                    Integer.toString(line.starts()),
+                    number(line.waitedSeconds())));
+    }
+
+    private static String number(double value) {
+        return String.format(Locale.ROOT, "%.3f", value);
+    }
+}

@@ -1,0 +1,63 @@
+package org.carrel.feature.usage;
+
+import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.carrel.base.yaml.InvalidValueException;
+import org.carrel.base.yaml.SectionReader;
+import org.carrel.domain.quota.Prices;
+
+/// How account is kept of who used what.
+/// @param keep     after which it is forgotten, 32 days to 10 years: a month's bill can always be made
+/// @param database for all machines together; empty: each machine's own file is all there is
+/// @param prices   of what sessions take on machines of one's own
+public record LedgerSettings(Duration keep, Optional<Database> database, Prices prices) {
+    public static final LedgerSettings DEFAULT =
+            new LedgerSettings(Duration.ofDays(400), Optional.empty(), Prices.NONE);
+    private static final Pattern URL = Pattern.compile("jdbc:postgresql://[^\\s]{1,500}");
+    private static final Pattern PRICE = Pattern.compile("\\d{1,6}(\\.\\d{1,6})?");
+
+    /// @param url          as PostgreSQL's driver takes it, without a password
+    /// @param passwordFile holds the password, a line; empty: `~/.pgpass`, or none is needed
+    public record Database(String url, Optional<String> user, Optional<Path> passwordFile) {}
+
+    public static LedgerSettings read(SectionReader section, Path base) {
+        Duration keep = section.duration("keep", Duration.ofDays(32), Duration.ofDays(3660), DEFAULT.keep());
+        Optional<String> url = section.value("database", LedgerSettings::url);
+        Optional<String> user = section.string("user");
+        Optional<Path> password = section.file("password-file", base);
+        if (url.isEmpty() && (user.isPresent() || password.isPresent()) && !section.has("database"))
+            section.error(user.isPresent() ? "user" : "password-file", "can only be used when ledger.database is set");
+        if (password.isPresent() && Files.notExists(password.get()))
+            section.error("password-file", "refers to a file that does not exist: " + password.get());
+        SectionReader prices = section.sectionOrEmpty("prices");
+        Prices paid = new Prices(price(prices, "core-hour"), price(prices, "gib-hour"));
+        prices.done();
+        section.done();
+        return new LedgerSettings(keep, url.map(it -> new Database(it, user, password)), paid);
+    }
+
+    private static String url(String text) {
+        if (!URL.matcher(text).matches())
+            throw new InvalidValueException(
+                    "must be a PostgreSQL URL such as jdbc:postgresql://db.lab.example/carrel", text);
+        // carrel check and the log show settings
+        if (text.contains("password=") || text.matches("jdbc:postgresql://[^/]*@.*"))
+            throw new IllegalArgumentException(
+                    "must not contain a password; put the password in a file and set ledger.password-file");
+        return text;
+    }
+
+    /// In millionths.
+    private static long price(SectionReader section, String key) {
+        return section.value(key, text -> {
+                    if (!PRICE.matcher(text).matches())
+                        throw new InvalidValueException("must be an amount of money such as 0.04", text);
+                    return new BigDecimal(text).movePointRight(6).longValueExact();
+                })
+                .orElse(0L);
+    }
+}

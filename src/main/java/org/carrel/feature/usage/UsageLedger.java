@@ -1,0 +1,142 @@
+package org.carrel.feature.usage;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneId;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.carrel.auth.UserDirectory;
+import org.carrel.base.Troubles;
+import org.carrel.base.Troubles.Trouble;
+import org.carrel.base.file.TextFile;
+import org.carrel.base.metrics.Metrics;
+import org.carrel.config.Settings;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.feature.usage.api.MachineRuns;
+import org.carrel.feature.usage.api.UsageReports;
+import org.carrel.feature.usage.model.SessionPeriods;
+import org.carrel.server.Launchers;
+import org.carrel.session.UsedTime;
+import org.carrel.session.agent.Agent;
+
+/// Who used what: this node's ledger, and those of the others when there are some, or one database for all.
+public final class UsageLedger implements AutoCloseable {
+    private final NodeName node;
+    private final UserDirectory userDirectory;
+    private final InstantSource time;
+    private final LocalBooks books;
+    private final SessionLedger own;
+    private final Optional<CentralLedger> central;
+
+    /// @param began before the agent was opened
+    /// @throws IOException when the password of its database can't be read
+    public UsageLedger(
+            Settings settings,
+            Agent agent,
+            UserDirectory userDirectory,
+            Metrics metrics,
+            Instant began,
+            InstantSource time)
+            throws IOException {
+        this.node = settings.node().name();
+        this.userDirectory = userDirectory;
+        this.time = time;
+        LedgerSettings wanted = settings.ledger();
+        Optional<Books> server = wanted.database().isPresent()
+                ? Optional.of(server(wanted.database().get()))
+                : Optional.empty();
+        Books file = Books.file(Launchers.ledgerDirectory(settings));
+        books = new LocalBooks(file, wanted.keep(), server.isPresent(), time);
+        central = server.map(it -> CentralLedger.open(file, it, wanted.keep(), time));
+        own = SessionLedger.open(
+                books,
+                agent,
+                agent::observed,
+                new SessionPeriods(wanted.prices(), userDirectory::groupsOf),
+                began,
+                time);
+        metrics.gauge(
+                "carrel.ledger.waiting", "Number of usage ledger rows waiting to be written", Map.of(), this::waiting);
+        metrics.counter(
+                "carrel.ledger.lost",
+                "Number of usage ledger rows that were dropped because the memory buffer was full",
+                Map.of(),
+                books::lost);
+        metrics.gauge(
+                "carrel.ledger.faults",
+                "1 if writing to the usage ledger or its database is failing, otherwise 0",
+                Map.of(),
+                () -> troubles().present().isEmpty() ? 0 : 1);
+    }
+
+    private static Books server(LedgerSettings.Database database) throws IOException {
+        return Books.server(
+                database.url(),
+                database.user().orElse(""),
+                database.passwordFile().isPresent()
+                        ? password(database.passwordFile().get())
+                        : "");
+    }
+
+    private static final int PASSWORD_MOST = 4096;
+
+    private static String password(Path file) throws IOException {
+        try {
+            return TextFile.read(file, PASSWORD_MOST).strip();
+        } catch (IOException unreadable) {
+            throw new IOException(
+                    "could not read the password for the ledger database (" + unreadable
+                            + "); ledger.password-file must be readable by the user that Carrel runs as",
+                    unreadable);
+        }
+    }
+
+    private long waiting() {
+        return books.waiting() + central.map(CentralLedger::behind).orElse(0L);
+    }
+
+    /// What this machine has written by now, as a file of its own.
+    public void copy(Path to) throws IOException {
+        books.copy(to);
+    }
+
+    /// What this machine says of itself.
+    public SessionLedger own() {
+        return own;
+    }
+
+    /// @param all the ledgers of all machines
+    public UsageReports reports(AllLedgers all) {
+        return central.<UsageReports>map(it -> it).orElse(all);
+    }
+
+    /// For quotas.
+    public UsedTime usedTime(AllLedgers all) {
+        return new UsedThisWeek(all, central, time, ZoneId.systemDefault());
+    }
+
+    /// For who manages a pool.
+    public MachineRuns machineRuns(AllLedgers all) {
+        return new MachineLedger(node, books, all, userDirectory::groupsOf);
+    }
+
+    public Troubles troubles() {
+        return () -> Stream.concat(books.trouble().stream(), central.flatMap(CentralLedger::trouble).stream())
+                .map(what -> new Trouble(
+                        "ledger",
+                        what,
+                        "fix the reported error. Sessions keep running in the meantime, and their"
+                                + " usage will be recorded when Carrel can write to the ledger again"))
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        own.close();
+        central.ifPresent(CentralLedger::close);
+        books.close();
+    }
+}

@@ -1,0 +1,34 @@
+package org.carrel.feature.users;
+
+import java.io.IOException;
+import java.net.URI;
+import java.util.Optional;
+import org.carrel.config.Settings;
+import org.carrel.domain.user.MailAddress;
+import org.carrel.base.mail.Mail;
+import org.carrel.base.mail.Mailer;
+
+/// What somebody reads who was added: where to go, and by which name.
+public final class InvitationMail {
+    private InvitationMail() {}
+
+    public static Optional<InvitationPost> post(Settings settings) throws IOException {
+        if (settings.mail().isEmpty()) return Optional.empty();
+        Mailer mailer = Mailer.through(settings.mail().get());
+        return Optional.of((address, user, link) -> mailer.send(mail(new MailAddress(address), user, link)));
+    }
+
+    private static Mail mail(MailAddress to, String user, String link) {
+        String portal = URI.create(link).getAuthority();
+        return new Mail(to, "Your account on " + portal, """
+                Hello,
+
+                You now have an account on %s. Your user name is: %s
+
+                Open the link below to choose your password. The link can be used once and expires in one week.
+                %s
+
+                Do not share this link. Anyone who has it can sign in as you.
+                """.formatted(portal, user, link));
+    }
+}

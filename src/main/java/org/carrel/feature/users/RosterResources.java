@@ -1,0 +1,207 @@
+package org.carrel.feature.users;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.carrel.auth.Account;
+import org.carrel.base.audit.Audit;
+import org.carrel.base.audit.Audit.Entry;
+import org.carrel.base.http.Answer;
+import org.carrel.config.catalog.AppCatalog;
+import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.RegisteredUser;
+import org.carrel.feature.users.InvitationLetters.Delivery;
+import org.carrel.feature.users.InvitationLetters.Letter;
+import org.carrel.feature.users.UserInvitations.Invitation;
+import org.carrel.feature.users.roster.Roster;
+import org.carrel.feature.users.roster.Roster.UnreadableException;
+import org.carrel.feature.users.roster.RosterColumn;
+import org.carrel.feature.users.roster.RosterImport;
+import org.carrel.feature.users.roster.RosterImport.Step;
+import org.carrel.feature.users.roster.RosterImport.What;
+import org.carrel.feature.users.roster.RosterInfo;
+import org.carrel.feature.users.roster.RosterInfo.RosterColumnInfo;
+import org.carrel.feature.users.roster.RosterLine;
+import org.carrel.web.api.ApiWords;
+import org.carrel.web.rest.ApiCall;
+import org.carrel.web.rest.Route;
+import org.carrel.web.rest.Route.Parameter;
+import org.carrel.web.rest.Route.Shape;
+import org.jspecify.annotations.Nullable;
+
+/// A class list: first what it would change, then changing it.
+public final class RosterResources {
+    private final Users users;
+    private final InvitationAddress address;
+    private final Audit audit;
+    private final AppCatalog catalog;
+    private final InstantSource clock;
+
+    public RosterResources(Users users, InvitationAddress address, Audit audit, AppCatalog catalog, InstantSource clock) {
+        this.users = users;
+        this.address = address;
+        this.audit = audit;
+        this.catalog = catalog;
+        this.clock = clock;
+    }
+
+    public List<Route> routes() {
+        return List.of(
+                Route.post(ApiWords.ROSTER, "importUsers", "Import users from a class list (CSV) or a users file")
+                        .to(AccessRule.ADMIN_PASSWORD)
+                        .takesFile("text/csv")
+                        .parameter(
+                                "apply",
+                                Parameter.Type.YES_OR_NO,
+                                "set to true to import the users. By default, the request only previews the import")
+                        .parameter(
+                                "groups",
+                                Parameter.Type.TEXT,
+                                "add all imported users to the groups in this comma-separated list")
+                        .parameter(
+                                "mail",
+                                Parameter.Type.YES_OR_NO,
+                                "email the invitation links to the addresses in the class list")
+                        .answers(
+                                200,
+                                new Shape.Record(RosterInfo.class),
+                                "the response contains the import result for each line of the file")
+                        .fails(409, "no mail server is configured")
+                        .fails(413, "the uploaded file is too large")
+                        .by(this::take));
+    }
+
+    private Answer take(ApiCall apiCall) throws IOException, InterruptedException {
+        boolean apply = apiCall.flag("apply");
+        boolean mail = apiCall.flag("mail");
+        if (mail && users.post().isEmpty())
+            throw apiCall.refuse(
+                    409,
+                    "no mail server is configured; set mail.server in the settings"
+                            + " file, or give the invitation links to the users yourself");
+        Set<String> groups = UserResources.groups(
+                apiCall,
+                List.of(apiCall.parameter("groups").map(it -> it.split(",")).orElse(new String[0])));
+        Roster roster;
+        try {
+            roster = Roster.read(apiCall.file(Roster.BYTES_MOST));
+        } catch (UnreadableException unfit) {
+            throw apiCall.refuse(400, String.valueOf(unfit.getMessage()));
+        }
+        RosterImport rosterImport = new RosterImport(users.desk(), users.file(), groups, knownGroups());
+        List<Step> steps = new ArrayList<>();
+        for (Roster.Person person : roster.people()) {
+            Step step = apply ? rosterImport.carryOut(person) : rosterImport.plan(person);
+            if (apply) note(apiCall, step);
+            steps.add(step);
+        }
+        Map<Step, Link> links = apply ? links(steps, apiCall) : Map.of();
+        Delivery delivery = mail && apply ? mail(links) : Delivery.NONE;
+        return ApiCall.json(200, info(roster, steps, links, delivery));
+    }
+
+    private Set<String> knownGroups() {
+        return Stream.concat(
+                        users.all().stream().map(Principal::groups),
+                        catalog.entries().stream()
+                                .map(entry -> entry.app().audience().groups()))
+                .flatMap(Set::stream)
+                .collect(Collectors.toSet());
+    }
+
+    private record Link(RegisteredUser user, String url, Instant expires) {}
+
+    private Map<Step, Link> links(List<Step> steps, ApiCall apiCall) {
+        Map<Step, Link> links = new LinkedHashMap<>();
+        for (Step step : steps)
+            invitee(step).ifPresent(user -> {
+                Invitation invitation = users.invitations().of(user, UserInvitations.USUAL_LIFE);
+                links.put(step, new Link(user, address.of(invitation, apiCall), invitation.expires()));
+            });
+        return links;
+    }
+
+    /// A row that happens to have the name of an invited administrator must not get that account's link.
+    private Optional<RegisteredUser> invitee(Step step) {
+        return users.desk()
+                .user(step.user())
+                .filter(user -> step.what() != What.SKIPPED && user.isInvited())
+                .filter(user -> step.what() == What.NEW || !user.groups().contains(Account.ADMIN_GROUP));
+    }
+
+    private Delivery mail(Map<Step, Link> links) throws InterruptedException {
+        List<Letter> letters = new ArrayList<>();
+        links.forEach((step, link) -> {
+            if (!step.profile().email().isEmpty())
+                letters.add(new Letter(link.user(), step.profile().email(), link.url()));
+        });
+        return new InvitationLetters(users.post().orElseThrow(), users.desk().profiles(), clock).send(letters);
+    }
+
+    private RosterInfo info(Roster roster, List<Step> steps, Map<Step, Link> links, Delivery delivery) {
+        List<RosterLine> lines = new ArrayList<>();
+        for (Step step : steps) lines.add(line(step, Optional.ofNullable(links.get(step)), delivery));
+        for (Roster.Skipped it : roster.skipped()) lines.add(RosterLine.skipped(it.line(), it.why()));
+        lines.sort(Comparator.comparingInt(RosterLine::line));
+        long invited = steps.stream()
+                .filter(step -> step.what() != What.NEW && invitee(step).isPresent())
+                .count();
+        return new RosterInfo(
+                lines,
+                orNull(roster.guessed()),
+                roster.headerLine() == 0 ? null : roster.headerLine(),
+                roster.columns().stream().map(RosterResources::column).toList(),
+                (int) invited,
+                delivery.unsent());
+    }
+
+    private static RosterColumnInfo column(Roster.Column column) {
+        return new RosterColumnInfo(
+                column.title(), column.readAs().stream().map(RosterColumn::word).toList());
+    }
+
+    private static RosterLine line(Step step, Optional<Link> link, Delivery delivery) {
+        boolean skipped = step.what() == What.SKIPPED;
+        String notes = orNull(String.join("; ", step.notes()));
+        return new RosterLine(
+                step.person().line(),
+                step.user().value(),
+                orNull(step.profile().name()),
+                step.groups().stream().sorted().toList(),
+                step.what().name().toLowerCase(Locale.ROOT),
+                skipped ? notes : null,
+                link.map(Link::url).orElse(null),
+                !skipped && delivery.mailed().contains(step.user()),
+                orNull(step.profile().email()),
+                skipped ? null : notes,
+                link.map(Link::expires).orElse(null));
+    }
+
+    private static @Nullable String orNull(String text) {
+        return text.isEmpty() ? null : text;
+    }
+
+    private void note(ApiCall apiCall, Step step) {
+        if (step.changesUser())
+            note(apiCall, step, step.what() == What.NEW ? Audit.What.USER_ADDED : Audit.What.USER_CHANGED);
+        if (step.what() != What.NEW && invitee(step).isPresent()) note(apiCall, step, Audit.What.USER_INVITED);
+    }
+
+    private void note(ApiCall apiCall, Step step, Audit.What what) {
+        audit.note(Entry.of(what, apiCall.asker().user(), Entry.OK)
+                .with("user", step.user())
+                .with("groups", String.join(",", step.groups()))
+                .asked(apiCall.head()));
+    }
+}

@@ -1,0 +1,519 @@
+package org.carrel.feature.users;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.carrel.base.json.Json;
+import org.carrel.cli.CommandEnvironment;
+import org.carrel.cli.Exit;
+import org.carrel.cli.Failure;
+import org.carrel.cli.Formatting;
+import org.carrel.cli.ServerOptions;
+import org.carrel.cli.TokenCommand;
+import org.carrel.web.api.ApiClient;
+import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.PasswordRequest;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `carrel user list | add | import | invite | groups | password | sign-out | disable | enable | remove | hand-over`
+@Command(
+        name = "user",
+        description = {
+            "Manage users.",
+            "These commands change the user registry, which is shared by all"
+                    + " nodes of the cluster. They do not edit the users file."
+        },
+        synopsisSubcommandLabel = "COMMAND",
+        footer = {
+            "",
+            "Example:",
+            "  carrel user add ada --group stats",
+            "  carrel user import class.csv",
+            "",
+            "For help on a command, run: carrel user COMMAND --help"
+        })
+public final class UserCommand implements Runnable {
+    @Spec
+    CommandSpec spec = CommandSpec.create();
+
+    private final CommandEnvironment environment;
+
+    private UserCommand(CommandEnvironment environment) {
+        this.environment = environment;
+    }
+
+    public static CommandLine line(CommandEnvironment environment) {
+        return new CommandLine(new UserCommand(environment))
+                .addSubcommand("list", new Listing(environment))
+                .addSubcommand("add", new Add(environment))
+                .addSubcommand("import", new UserImportCommand(environment))
+                .addSubcommand("links", new UserLinksCommand(environment))
+                .addSubcommand("invite", new Invite(environment))
+                .addSubcommand("groups", new Groups(environment))
+                .addSubcommand("password", new Password(environment))
+                .addSubcommand("sign-out", new SignOut(environment))
+                .addSubcommand("disable", new Disable(environment))
+                .addSubcommand("enable", new Enable(environment))
+                .addSubcommand("remove", new Remove(environment))
+                .addSubcommand("hand-over", new HandOver(environment));
+    }
+
+    @Override
+    public void run() {
+        spec.commandLine().usage(environment.out());
+    }
+
+    private static String path(String user) throws Failure {
+        if (!user.matches("[a-z0-9_][a-z0-9_.@-]{0,63}"))
+            throw new Failure(
+                    Exit.USAGE,
+                    "\"" + Formatting.clean(user) + "\" is not a valid user name. Use 1 to 64 characters"
+                            + " (`a-z 0-9 _ . @ -`), starting with a letter or a digit.");
+        return ApiWords.USERS + "/" + user;
+    }
+
+    /// Typed twice, or once from a pipe.
+    private static String newPassword(CommandEnvironment environment, String of) throws Failure {
+        String password =
+                environment.askSecret().apply("New password for " + of + ": ").orElse("");
+        boolean isSame = !environment.terminal()
+                || environment
+                        .askSecret()
+                        .apply("Confirm new password: ")
+                        .orElse("")
+                        .equals(password);
+        if (!isSame) throw new Failure(Exit.USAGE, "The passwords do not match. Nothing was changed.");
+        return password;
+    }
+
+    @Command(
+            name = "list",
+            description = "List all users, including disabled users.",
+            footer = {"", "Example:", "  carrel user list"})
+    static final class Listing implements Callable<Integer> {
+        private final CommandEnvironment environment;
+
+        @Mixin
+        ServerOptions server = new ServerOptions();
+
+        Listing(CommandEnvironment environment) {
+            this.environment = environment;
+        }
+
+        @Override
+        public Integer call() throws IOException {
+            List<UserInfo> users = server.client(environment).list(ApiWords.USERS, UserInfo.class);
+            if (server.json) environment.out().println(Json.pretty(Map.of("items", users)));
+            else
+                Formatting.table(
+                                List.of("USER", "STATE", "FROM", "GROUPS", "LAST SEEN", "NAME"),
+                                users.stream().map(this::row).toList(),
+                                environment.colours())
+                        .forEach(environment.out()::println);
+            return Exit.OK.code();
+        }
+
+        private List<String> row(UserInfo user) {
+            String seen = user.seen() == null
+                    ? ""
+                    : Formatting.ago(user.seen(), environment.clock().instant());
+            return List.of(
+                    user.user(),
+                    user.state(),
+                    user.from(),
+                    String.join(",", user.groups()),
+                    seen,
+                    Objects.requireNonNullElse(user.name(), ""));
+        }
+    }
+
+    /// What is asked with a password.
+    abstract static class Change implements Callable<Integer> {
+        final CommandEnvironment environment;
+
+        @Mixin
+        ProvenServer server = new ProvenServer();
+
+        Change(CommandEnvironment environment) {
+            this.environment = environment;
+        }
+
+        /// @param sentence for people; JSON is for programs
+        void say(Object answer, String sentence) {
+            environment.out().println(server.options.json ? Json.pretty(answer) : Formatting.clean(sentence));
+        }
+
+        void sayLink(UserInvitation made, String what) {
+            if (server.options.json) environment.out().println(Json.pretty(made));
+            else if (made.link() == null) environment.out().println(what + ".");
+            else {
+                environment.out().println(made.link());
+                environment
+                        .err()
+                        .println(what + ". Send this link to " + made.user().user()
+                                + " so that they can set a password. The link expires at " + made.expires()
+                                + ". Anyone who has the link can sign in as this user.");
+            }
+        }
+
+        <T> T ask(ProvenServer.Request<T> request) throws IOException, Failure {
+            return server.ask(environment, true, request);
+        }
+    }
+
+    /// A change of one user.
+    abstract static class ChangeOfOne extends Change {
+        @Parameters(index = "0", paramLabel = "USER", description = "User name, as shown by `carrel user list`.")
+        String user = "";
+
+        ChangeOfOne(CommandEnvironment environment) {
+            super(environment);
+        }
+    }
+
+    @Command(
+            name = "add",
+            description = "Add a user and print a link for setting their password.",
+            footer = {"", "Example:", "  carrel user add ada --group stats", "  carrel user add ada --password"})
+    static final class Add extends ChangeOfOne {
+        @Option(
+                names = "--group",
+                paramLabel = "GROUP",
+                split = ",",
+                description = "Add the user to this group. Can be repeated.")
+        List<String> groups = List.of();
+
+        @Option(
+                names = "--password",
+                description = "Set the password now instead of printing a link. The"
+                        + " password is read from the prompt or from standard input.")
+        boolean password;
+
+        Add(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() throws IOException, Failure {
+            path(user);
+            String chosen = password ? newPassword(environment, user) : null;
+            UserInvitation made = ask(client ->
+                    client.post(ApiWords.USERS, new NewUserRequest(user, groups, chosen), UserInvitation.class));
+            sayLink(made, "Added " + user);
+            return Exit.OK.code();
+        }
+    }
+
+    @Command(
+            name = "invite",
+            description = {
+                "Create a password reset link for a user, or a sign-up link for a class of students.",
+                "With --group, anyone who has the link can create an account in"
+                        + " that group. Use --places to limit the size of the group.",
+                "To revoke all existing sign-up links for a group, use --group together with --end."
+            },
+            footer = {
+                "",
+                "Example:",
+                "  carrel user invite ada",
+                "  carrel user invite --group stats --places 30 --expires 14d",
+                "  carrel user invite --group stats --end"
+            })
+    static final class Invite extends Change {
+        @Parameters(
+                index = "0",
+                arity = "0..1",
+                paramLabel = "USER",
+                description = "User who needs to set a new password.")
+        String user = "";
+
+        @Option(
+                names = "--group",
+                paramLabel = "GROUP",
+                description = "Create a sign-up link that adds new users to this group.")
+        String group = "";
+
+        @Option(
+                names = "--places",
+                paramLabel = "N",
+                description = "Maximum number of members in the group, from 1 to 1000.")
+        int places;
+
+        @Option(
+                names = "--expires",
+                paramLabel = "TIME",
+                description = "Lifetime of the sign-up link, such as 12h or 30d (default: 7d).")
+        Optional<String> expires = Optional.empty();
+
+        @Option(names = "--end", description = "Revoke all existing sign-up links for the group.")
+        boolean end;
+
+        Invite(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() throws IOException, Failure {
+            if (user.isEmpty() == group.isEmpty())
+                throw new Failure(Exit.USAGE, "Specify either a user name, or --group with --places.");
+            if (end) return endLinks();
+            if (group.isEmpty()) {
+                String path = path(user) + "/invitation";
+                sayLink(
+                        ask(client -> client.post(path, Map.of(), UserInvitation.class)),
+                        "The old password stays valid until the link is used");
+                return Exit.OK.code();
+            }
+            if (places < 1)
+                throw new Failure(
+                        Exit.USAGE, "Specify the maximum size of the group with --places, such as --places 30.");
+            OpenInvitationRequest wanted = new OpenInvitationRequest(
+                    group, places, expires.map(TokenCommand::seconds).orElse(null));
+            OpenInvitation made = ask(client -> client.post(ApiWords.OPEN_INVITATIONS, wanted, OpenInvitation.class));
+            say(made, made.link());
+            if (!server.options.json)
+                environment
+                        .err()
+                        .println("Anyone who has this link can create an account in the group " + group
+                                + ". The link expires at " + made.expires() + ", or as soon as the group has " + places
+                                + " members.");
+            return Exit.OK.code();
+        }
+
+        private int endLinks() throws IOException, Failure {
+            if (!group.matches("[a-zA-Z0-9_][a-zA-Z0-9_.@-]{0,63}"))
+                throw new Failure(Exit.USAGE, "--end requires a valid group name, such as --group stats --end.");
+            ask(client -> {
+                client.delete(ApiWords.OPEN_INVITATIONS + "/" + group);
+                return group;
+            });
+            say(Map.of(), "Revoked all existing sign-up links for the group " + group + ".");
+            return Exit.OK.code();
+        }
+    }
+
+    @Command(
+            name = "groups",
+            description = "Show or change the groups of a user.",
+            footer = {"", "Example:", "  carrel user groups ada", "  carrel user groups ada --add stats --remove old"})
+    static final class Groups extends ChangeOfOne {
+        @Option(
+                names = "--add",
+                paramLabel = "GROUP",
+                split = ",",
+                description = "Add the user to this group. Can be repeated.")
+        List<String> add = List.of();
+
+        @Option(
+                names = "--remove",
+                paramLabel = "GROUP",
+                split = ",",
+                description = "Remove the user from this group. Can be repeated.")
+        List<String> remove = List.of();
+
+        Groups(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() throws IOException, Failure {
+            String path = path(user) + "/groups";
+            UserInfo now = known(server.options.client(environment));
+            if (!add.isEmpty() || !remove.isEmpty()) {
+                GroupsRequest wanted = new GroupsRequest(add, remove);
+                now = ask(client -> client.post(path, wanted, UserInfo.class));
+            }
+            say(now, now.groups().isEmpty() ? user + " is not in any group." : String.join(",", now.groups()));
+            return Exit.OK.code();
+        }
+
+        private UserInfo known(ApiClient client) throws IOException, Failure {
+            return client.list(ApiWords.USERS, UserInfo.class).stream()
+                    // A student number is stored with an underscore in front.
+                    .filter(it -> it.user().equals(user.replaceFirst("^[0-9]", "_$0")))
+                    .findFirst()
+                    .orElseThrow(() -> new Failure(
+                            Exit.NOT_FOUND, "User " + user + " not found. To list the users, run: carrel user list"));
+        }
+    }
+
+    @Command(
+            name = "password",
+            description = "Change your own password, or another user's password (administrators only).",
+            footer = {"", "Example:", "  carrel user password", "  carrel user password ada"})
+    static final class Password extends Change {
+        @Parameters(
+                index = "0",
+                arity = "0..1",
+                paramLabel = "USER",
+                description = "User whose password you want to change (default: yourself).")
+        String user = "";
+
+        Password(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() throws IOException, Failure {
+            if (user.isEmpty()) {
+                server.ask(environment, false, client -> {
+                    client.post(ApiWords.OWN_PASSWORD, new PasswordRequest(newPassword(environment, "your account")));
+                    return user;
+                });
+                say(
+                        Map.of(),
+                        "Changed your password. Browsers that signed in with the old password are now signed out.");
+                return Exit.OK.code();
+            }
+            String path = path(user) + "/password";
+            UserInfo now = ask(
+                    client -> client.post(path, new PasswordRequest(newPassword(environment, user)), UserInfo.class));
+            say(now, "Changed the password. " + user + " is now signed out of all browsers.");
+            return Exit.OK.code();
+        }
+    }
+
+    @Command(
+            name = "sign-out",
+            description = "Sign a user out of all browsers. The user's API"
+                    + " tokens and running app sessions are not affected.",
+            footer = {"", "Example:", "  carrel user sign-out ada"})
+    static final class SignOut extends ChangeOfOne {
+        SignOut(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() throws IOException, Failure {
+            String path = path(user) + "/sign-out";
+            ask(client -> {
+                client.post(path, Map.of());
+                return user;
+            });
+            say(Map.of("signedOut", user), user + " is now signed out of all browsers.");
+            return Exit.OK.code();
+        }
+    }
+
+    @Command(
+            name = "disable",
+            description = "Disable a user immediately. The user's app sessions keep running.",
+            footer = {"", "Example:", "  carrel user disable ada"})
+    static final class Disable extends ChangeOfOne {
+        Disable(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() throws IOException, Failure {
+            String path = path(user) + "/disable";
+            say(
+                    ask(client -> client.post(path, Map.of(), UserInfo.class)),
+                    user + " is now disabled. To undo this, run: carrel user enable " + user);
+            return Exit.OK.code();
+        }
+    }
+
+    @Command(
+            name = "enable",
+            description = "Enable a disabled user.",
+            footer = {"", "Example:", "  carrel user enable ada"})
+    static final class Enable extends ChangeOfOne {
+        Enable(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() throws IOException, Failure {
+            String path = path(user) + "/enable";
+            say(
+                    ask(client -> client.post(path, Map.of(), UserInfo.class)),
+                    user + " is now enabled and can sign in again.");
+            return Exit.OK.code();
+        }
+    }
+
+    @Command(
+            name = "remove",
+            description = {
+                "Remove users.",
+                "A removed user's sessions are stopped, and their files are moved to a"
+                        + " separate directory. A new user with the same name does not inherit"
+                        + " the files or apps unless you run `carrel user hand-over`.",
+                "In scripts, --yes is required."
+            },
+            footer = {"", "Example:", "  carrel user remove ada"})
+    static final class Remove extends Change {
+        @Parameters(arity = "1..*", paramLabel = "USER", description = "User names, as shown by `carrel user list`.")
+        List<String> users = List.of();
+
+        @Option(names = "--yes", description = "Skip the confirmation prompt.")
+        boolean yes;
+
+        Remove(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() throws IOException, Failure {
+            List<String> paths = new ArrayList<>();
+            for (String user : users) paths.add(path(user));
+            String names = String.join(", ", users);
+            if (!yes && !environment.isAgreed("Remove " + names + "? Removed users can no longer sign in. [y/N] "))
+                throw new Failure(Exit.FAILED, "No users were removed. To skip the confirmation prompt, use --yes.");
+            ask(client -> {
+                for (String path : paths) client.delete(path);
+                return users;
+            });
+            say(Map.of("removed", users), "Removed " + names + ".");
+            return Exit.OK.code();
+        }
+    }
+
+    @Command(
+            name = "hand-over",
+            description = {
+                "Give a removed user's files and published apps to another user.",
+                "The removed user's API tokens are not transferred."
+            },
+            footer = {
+                "",
+                "Examples:",
+                "  carrel user hand-over ada ben",
+                "  carrel user hand-over ada ada   # from the removed ada to a new user named ada"
+            })
+    static final class HandOver extends Change {
+        @Parameters(index = "0", paramLabel = "REMOVED_USER", description = "Name of the removed user.")
+        String removed = "";
+
+        @Parameters(index = "1", paramLabel = "USER", description = "The user who receives the files and apps.")
+        String heir = "";
+
+        HandOver(CommandEnvironment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() throws IOException, Failure {
+            String path = path(removed) + "/hand-over";
+            ask(client -> {
+                client.post(path, new HandOverRequest(heir));
+                return heir;
+            });
+            say(
+                    Map.of("from", removed, "to", heir),
+                    "The files and apps of the removed user " + removed + " now belong to " + heir + ".");
+            return Exit.OK.code();
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package org.carrel.feature.users;
+
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.carrel.base.json.Json;
+import org.carrel.cli.CommandEnvironment;
+import org.carrel.cli.Exit;
+import org.carrel.cli.Failure;
+import org.carrel.web.api.ApiWords;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `carrel user links`
+@Command(
+        name = "links",
+        description = {
+            "Print invitation links for all users who have no password yet.",
+            "Administrators are left out. Earlier links stay valid."
+        },
+        footer = {"", "Example:", "  carrel user links --group stats --csv > links.csv"})
+final class UserLinksCommand implements Callable<Integer> {
+    private final CommandEnvironment environment;
+
+    @Mixin
+    ProvenServer server = new ProvenServer();
+
+    @Option(names = "--group", paramLabel = "GROUP", description = "Include only the members of this group.")
+    Optional<String> group = Optional.empty();
+
+    @Option(names = "--csv", description = "Print the invitation links as CSV.")
+    boolean csv;
+
+    record Response(List<UserInvitation> items) {}
+
+    UserLinksCommand(CommandEnvironment environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Integer call() throws IOException, Failure {
+        String query = group.map(name -> "?group=" + URLEncoder.encode(name, StandardCharsets.UTF_8))
+                .orElse("");
+        Response response = server.ask(
+                environment, true, client -> client.post(ApiWords.INVITATION_LINKS + query, Map.of(), Response.class));
+        if (server.options.json) environment.out().println(Json.pretty(response));
+        else
+            InvitationLink.print(
+                    response.items().stream().map(UserLinksCommand::link).toList(), csv, environment);
+        if (response.items().isEmpty()) environment.err().println("No users are waiting for an invitation.");
+        return Exit.OK.code();
+    }
+
+    private static InvitationLink link(UserInvitation invitation) {
+        UserInfo user = invitation.user();
+        return new InvitationLink(user.user(), user.name(), invitation.link(), user.email(), invitation.expires());
+    }
+}

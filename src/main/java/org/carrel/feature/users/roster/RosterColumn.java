@@ -1,0 +1,180 @@
+package org.carrel.feature.users.roster;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.carrel.domain.user.Transliteration;
+
+/// What a column of a class list holds, by the title it has in exports of learning platforms and registries.
+public enum RosterColumn {
+    USER(
+            "user",
+            "user name",
+            "login",
+            "login name",
+            "login id",
+            "account",
+            "net id",
+            "sis login id",
+            "student username",
+            "student login",
+            "benutzer",
+            "benutzername",
+            "benutzerkennung",
+            "kennung",
+            "nutzername",
+            "nutzerkennung",
+            "anmeldename",
+            "konto",
+            "utilisateur",
+            "nom d'utilisateur",
+            "identifiant",
+            "compte",
+            "usuario",
+            "nombre de usuario",
+            "nome utente"),
+    /// Read as `USER`, unless the list also has a login: the ID is then internal to the platform.
+    USER_ID("user id", "uid", "benutzer-id"),
+    NUMBER(
+            "student id",
+            "student number",
+            "student no",
+            "sis user id",
+            "sis id",
+            "id number",
+            "org defined id",
+            "matriculation number",
+            "matrikelnummer",
+            "matrikelnr",
+            "matrikel",
+            "id-nummer",
+            "numéro étudiant",
+            "numéro d'étudiant",
+            "numéro d'identification",
+            "número de id",
+            "matricule",
+            "matrícula",
+            "matricola"),
+    EMAIL(
+            "mail",
+            "e-mail",
+            "e-mail address",
+            "mail address",
+            "e-mails",
+            "student e-mail",
+            "student e-mail address",
+            "e-mail-adresse",
+            "mailadresse",
+            "adresse e-mail",
+            "adresse mail",
+            "adresse électronique",
+            "courriel",
+            "adresse de courriel",
+            "correo",
+            "correo electrónico",
+            "dirección de correo",
+            "dirección de correo electrónico",
+            "indirizzo e-mail"),
+    FIRST_NAME(
+            "first name",
+            "first names",
+            "given name",
+            "given names",
+            "forename",
+            "vorname",
+            "vornamen",
+            "rufname",
+            "prénom",
+            "prénoms",
+            "nombres",
+            "nombre de pila"),
+    LAST_NAME(
+            "last name",
+            "surname",
+            "family name",
+            "nachname",
+            "familienname",
+            "zuname",
+            "nom de famille",
+            "apellido",
+            "apellidos",
+            "cognome"),
+    /// Beside a first name it is the last one, and the other way round.
+    NAME(
+            "name",
+            "full name",
+            "display name",
+            "student",
+            "student name",
+            "participant",
+            "vollständiger name",
+            "name, vorname",
+            "nachname, vorname",
+            "teilnehmer",
+            "studierende",
+            "nom",
+            "nom, prénom",
+            "nom complet",
+            "nom et prénom",
+            "étudiant",
+            "nombre",
+            "nombre completo",
+            "apellidos y nombre",
+            "apellidos, nombre",
+            "alumno"),
+    GROUPS(
+            "group",
+            "groups",
+            "gruppe",
+            "gruppen",
+            "groupe",
+            "groupes",
+            "grupo",
+            "grupos",
+            "gruppo",
+            "group name",
+            "group code",
+            "lab group",
+            "tutorial group",
+            "seminar group",
+            "study group",
+            "project group",
+            "gruppenname",
+            "übungsgruppe",
+            "seminargruppe",
+            "nom du groupe",
+            "groupe de td",
+            "groupe de tp");
+
+    private static final int MAX_TITLE_LENGTH = 100;
+    private static final Map<String, RosterColumn> BY_TITLE = new HashMap<>();
+
+    static {
+        for (RosterColumn column : values()) for (String title : column.titles) BY_TITLE.put(plain(title), column);
+    }
+
+    private final List<String> titles;
+
+    RosterColumn(String... titles) {
+        this.titles = List.of(titles);
+    }
+
+    static Optional<RosterColumn> titled(String title) {
+        if (title.length() > MAX_TITLE_LENGTH) return Optional.empty();
+        // Moodle's upload format numbers its group columns.
+        if (title.matches("group[0-9]+")) return Optional.of(GROUPS);
+        return Optional.ofNullable(BY_TITLE.get(plain(title)));
+    }
+
+    /// The name in the REST API, such as `first-name`.
+    public String word() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /// `E-Mail Adresse:` and `e-mail-adresse` are the same title, `Gruppe(n)` and `gruppen` too.
+    private static String plain(String title) {
+        return Transliteration.latin(title).replaceAll("[^a-z0-9]", "");
+    }
+}

@@ -1,0 +1,102 @@
+package org.carrel.feature.users.roster;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.carrel.feature.users.roster.RosterTable.Row;
+import org.carrel.domain.user.MailAddress;
+import org.carrel.domain.user.RegisteredUser;
+
+/// Decides which column of a table is read as what.
+/// @param positions only `GROUPS` can have more than one
+record RosterHeader(Row row, Map<RosterColumn, List<Integer>> positions) {
+    /// An invitation must not go to the addresses in a column with such a title.
+    private static final Pattern OTHER_PERSON = Pattern.compile(
+            "(?i)parent|guardian|instructor|teacher|lecturer|advis[eo]r|supervisor|tutor|eltern|dozent|betreuer|enseignant");
+
+    /// The number of different things that the row's cells are titles of; 0 if the row cannot be a header.
+    static int score(Row row) {
+        if (row.hasAddress()) return 0;
+        Set<RosterColumn> known = byTitle(row).keySet();
+        return known.equals(Set.of(RosterColumn.GROUPS)) ? 0 : known.size();
+    }
+
+    static RosterHeader of(Row row, List<Row> body) {
+        Map<RosterColumn, List<Integer>> positions = byTitle(row);
+        boolean first = positions.containsKey(RosterColumn.FIRST_NAME);
+        if (first != positions.containsKey(RosterColumn.LAST_NAME))
+            reassign(positions, RosterColumn.NAME, first ? RosterColumn.LAST_NAME : RosterColumn.FIRST_NAME);
+        positions.replaceAll((column, candidates) -> candidates.stream()
+                .filter(at -> values(body, at).findAny().isPresent())
+                .limit(column == RosterColumn.GROUPS ? RegisteredUser.GROUPS_MOST : 1)
+                .toList());
+        positions.values().removeIf(List::isEmpty);
+        reassign(positions, RosterColumn.USER_ID, RosterColumn.USER);
+        if (!positions.containsKey(RosterColumn.EMAIL))
+            IntStream.range(0, row.cells().size())
+                    .filter(at -> holdsAddresses(row.cell(at), values(body, at).toList()))
+                    .findFirst()
+                    .ifPresent(at -> positions.put(RosterColumn.EMAIL, List.of(at)));
+        return new RosterHeader(row, positions);
+    }
+
+    boolean has(RosterColumn column) {
+        return positions.containsKey(column);
+    }
+
+    List<Integer> positionsOf(RosterColumn column) {
+        return positions.getOrDefault(column, List.of());
+    }
+
+    /// @return `""` if the table has no such column
+    String cell(Row of, RosterColumn column) {
+        return has(column) ? of.cell(positionsOf(column).getFirst()) : "";
+    }
+
+    /// For the preview. A column without a title is named by its position.
+    List<Roster.Column> columns() {
+        List<Roster.Column> columns = new ArrayList<>();
+        for (int i = 0; i < row.cells().size(); i++) {
+            int at = i;
+            List<RosterColumn> uses = positions.keySet().stream()
+                    .filter(it -> positionsOf(it).contains(at))
+                    .toList();
+            if (!row.cell(at).isEmpty()) columns.add(new Roster.Column(RosterText.shortened(row.cell(at)), uses));
+            else if (!uses.isEmpty()) columns.add(new Roster.Column("#" + (at + 1), uses));
+        }
+        return columns;
+    }
+
+    private static Map<RosterColumn, List<Integer>> byTitle(Row row) {
+        Map<RosterColumn, List<Integer>> positions = new EnumMap<>(RosterColumn.class);
+        for (int at = 0; at < row.cells().size(); at++) {
+            Optional<RosterColumn> column = RosterColumn.titled(row.cell(at));
+            if (column.isPresent())
+                positions.computeIfAbsent(column.get(), _ -> new ArrayList<>()).add(at);
+        }
+        return positions;
+    }
+
+    private static void reassign(Map<RosterColumn, List<Integer>> positions, RosterColumn from, RosterColumn to) {
+        List<Integer> moved = positions.remove(from);
+        if (moved != null) positions.putIfAbsent(to, moved);
+    }
+
+    private static boolean holdsAddresses(String title, List<String> values) {
+        long addresses = values.stream().filter(MailAddress::isWellFormed).count();
+        // A column of logins doubles as the addresses only if that makes no row invalid.
+        boolean enough =
+                RosterColumn.titled(title).isPresent() ? addresses == values.size() : 2 * addresses >= values.size();
+        return addresses > 0 && enough && !OTHER_PERSON.matcher(title).find();
+    }
+
+    private static Stream<String> values(List<Row> body, int at) {
+        return body.stream().map(row -> row.cell(at)).filter(cell -> !cell.isEmpty());
+    }
+}

@@ -1,0 +1,151 @@
+package org.carrel.feature.users.roster;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.carrel.auth.UserDirectory;
+import org.carrel.auth.file.PasswordHash;
+import org.carrel.auth.registry.UserDesk;
+import org.carrel.feature.users.roster.Roster.Person;
+import org.carrel.domain.user.RegisteredUser;
+import org.carrel.domain.user.UserId;
+import org.carrel.domain.user.UserProfile;
+
+/// One import of a class list. It adds users, and adds groups and profiles to existing users. It takes nothing away, so
+/// an import that was interrupted can be repeated.
+public final class RosterImport {
+    private final UserDesk users;
+    private final UserDirectory file;
+    private final Set<String> groupsForAll;
+    private final Set<String> knownGroups;
+    private final Map<String, String> spellings = new HashMap<>();
+    private final Map<String, List<UserId>> usersByEmail = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+
+    /// @param file        the users file, whose users cannot be changed here
+    /// @param knownGroups keep their spelling; all other groups in the list are converted to lower case
+    public RosterImport(UserDesk users, UserDirectory file, Set<String> groupsForAll, Set<String> knownGroups) {
+        this.users = users;
+        this.file = file;
+        this.groupsForAll = groupsForAll;
+        this.knownGroups = new TreeSet<>(knownGroups);
+        this.knownGroups.addAll(groupsForAll);
+        this.knownGroups.forEach(group -> spellings.put(group.toLowerCase(Locale.ROOT), group));
+        for (RegisteredUser user : users.list()) {
+            String email = users.profiles().of(user.id()).email();
+            if (!email.isEmpty())
+                usersByEmail.computeIfAbsent(email, _ -> new ArrayList<>()).add(user.user());
+        }
+    }
+
+    public enum What {
+        NEW,
+        /// The user exists, and gets more groups or a different profile.
+        CHANGED,
+        SAME,
+        SKIPPED
+    }
+
+    /// @param groups and `profile` are those after the import
+    /// @param notes  why the person is skipped, or else what the reader of the preview should check
+    public record Step(
+            Person person, UserId user, What what, Set<String> groups, UserProfile profile, List<String> notes) {
+        public boolean changesUser() {
+            return what == What.NEW || what == What.CHANGED;
+        }
+
+        private Step skipped(String why) {
+            return new Step(person, user, What.SKIPPED, person.groups(), person.profile(), List.of(why));
+        }
+    }
+
+    public Step plan(Person person) {
+        List<UserId> sameEmail = usersByEmail.getOrDefault(person.profile().email(), List.of());
+        UserId name = person.derived() && sameEmail.size() == 1 ? sameEmail.getFirst() : person.user();
+        Step step = users.user(name).map(user -> update(person, user)).orElseGet(() -> create(person, sameEmail));
+        if (person.password().isEmpty() && file.find(name).isPresent())
+            return step.skipped("this user is defined in the users file and can only be changed in that file");
+        return step.groups().size() > RegisteredUser.GROUPS_MOST ? step.skipped(RosterBuilder.TOO_MANY_GROUPS) : step;
+    }
+
+    public Step carryOut(Person person) throws IOException, InterruptedException {
+        Step step = plan(person);
+        if (!step.changesUser()) return step;
+        return switch (save(step)) {
+            case UserDesk.Outcome.Done(var user) -> {
+                users.profiles().set(user.id(), step.profile());
+                yield step;
+            }
+            case UserDesk.Outcome.Refused(var why) -> step.skipped(why);
+            case UserDesk.Outcome.Unknown() -> step.skipped("this user was removed during the import");
+        };
+    }
+
+    private UserDesk.Outcome save(Step step) throws IOException, InterruptedException {
+        if (step.what() == What.CHANGED) return users.groups(step.user(), step.groups());
+        Optional<PasswordHash> password = step.person().password();
+        return password.isPresent()
+                ? users.takeOver(step.user(), password.get(), step.groups())
+                : users.add(step.user(), password, step.groups());
+    }
+
+    private Step create(Person person, List<UserId> sameEmail) {
+        List<String> notes = new ArrayList<>(person.notes());
+        if (!sameEmail.isEmpty())
+            notes.add("the existing user " + sameEmail.getFirst() + " has the same email address");
+        return new Step(person, person.user(), What.NEW, groupsOf(person), person.profile(), notes);
+    }
+
+    private Step update(Person person, RegisteredUser user) {
+        UserProfile stored = users.profiles().of(user.id());
+        Set<String> groups = groupsOf(person);
+        // The invitation is mailed to the stored address, so a namesake's address would hand over the account.
+        boolean isUnverified = user.isInvited()
+                && stored.email().isEmpty()
+                && !person.profile().email().isEmpty()
+                && !sharesIdentifier(person.profile(), stored)
+                && !groups.containsAll(user.administered().groups());
+        UserProfile profile = isUnverified ? stored : person.profile().or(stored);
+        groups.addAll(user.administered().groups());
+        boolean same = groups.equals(user.administered().groups()) && profile.equals(stored);
+        List<String> notes = new ArrayList<>(person.notes());
+        if (!user.isActive() && !user.mustSignInAgain()) notes.add("this user is disabled");
+        if (isUnverified)
+            notes.add(
+                    "an invited user with other groups already has this name, so the email address is not used; check that this is the same person");
+        else if (profile.contradicts(stored)) notes.add("replaces the stored details (" + stored.describe() + ")");
+        else if (!same && person.derived() && !sharesIdentifier(person.profile(), stored))
+            notes.add("matched to an existing user by name only; check that this is the same person");
+        Step step = new Step(person, user.user(), same ? What.SAME : What.CHANGED, groups, profile, notes);
+        if (!isSomebodyElse(person, stored)) return step;
+        return step.skipped(user.user() + " is already the user name of a different person (" + stored.describe()
+                + "); " + (person.derived() ? RosterBuilder.CHOOSE_NAME : "choose a different user name"));
+    }
+
+    /// People change their name or their address, so a difference counts only if nothing else identifies the person.
+    private static boolean isSomebodyElse(Person person, UserProfile stored) {
+        UserProfile listed = person.profile();
+        if (!listed.contradicts(stored) || sharesIdentifier(listed, stored)) return false;
+        return person.derived() || !listed.agreesOn(UserProfile::name, stored);
+    }
+
+    private static boolean sharesIdentifier(UserProfile listed, UserProfile stored) {
+        return listed.agreesOn(UserProfile::email, stored) || listed.agreesOn(UserProfile::number, stored);
+    }
+
+    private Set<String> groupsOf(Person person) {
+        Set<String> groups = new TreeSet<>(groupsForAll);
+        for (String group : person.groups()) {
+            String lower = group.toLowerCase(Locale.ROOT);
+            boolean isExact = person.password().isPresent() || knownGroups.contains(group);
+            groups.add(isExact ? group : spellings.getOrDefault(lower, lower));
+        }
+        return groups;
+    }
+}

@@ -1,0 +1,128 @@
+package org.carrel.feature.users.roster;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.carrel.feature.users.roster.RosterTable.Row;
+import org.carrel.domain.user.MailAddress;
+import org.carrel.domain.user.UserProfile;
+
+/// Reads the rows of a table. Exports also have rows of totals, headings and test accounts, which are skipped.
+record RosterRows(RosterHeader header, RosterBuilder people) {
+    private static final Pattern SUMMARY = Pattern.compile(
+            "(?i)((grand |sub)?totals?|sum|count|(class |overall )?average|mean|median|points( possible)?|date"
+                    + "|summe|gesamt|anzahl|durchschnitt|mittelwert|moyenne|somme|promedio)([: ][: 0-9]*)?");
+    /// Canvas gives its test student a random login.
+    private static final Pattern RANDOM_LOGIN = Pattern.compile("[0-9a-f]{20,}");
+
+    void read(RosterTable table) {
+        for (Row row : table.above())
+            if (row.text().contains("@")
+                    || row.filled().size() >= header.row().filled().size())
+                people.skip(row.line(), RosterText.quoted(row.text()) + " is above the header row");
+        table.body().forEach(this::read);
+    }
+
+    private void read(Row row) {
+        String login = header.cell(row, RosterColumn.USER);
+        String email = AddressList.unwrapped(header.cell(row, RosterColumn.EMAIL));
+        String number = header.cell(row, RosterColumn.NUMBER);
+        String name = name(row);
+        if (!Stream.of(login, email, number, name).allMatch(UserProfile::fits)) {
+            people.skip(
+                    row.line(), "a name, address or number is longer than " + UserProfile.MAX_LENGTH + " characters");
+            return;
+        }
+        UserProfile profile = new UserProfile(name, email, number);
+        Optional<String> objection = objection(row, login, profile);
+        if (objection.isPresent()) {
+            people.skip(row.line(), objection.get());
+            return;
+        }
+        RosterGroups groups = RosterGroups.of(
+                header.positionsOf(RosterColumn.GROUPS).stream().map(row::cell).toList());
+        people.add(
+                new RosterBuilder.Entry(row.line(), login, profile, groups.names(), details(row), notes(row, groups)));
+    }
+
+    private Optional<String> objection(Row row, String login, UserProfile profile) {
+        String text = RosterText.quoted(row.text());
+        if (isHeader(row)) return Optional.of("the row is another header row");
+        if (isTestAccount(login, profile.name())) return Optional.of(text + " is the learning platform's test student");
+        if (MailAddress.isWellFormed(profile.email())) return Optional.empty();
+        if (!profile.email().isEmpty()) return Optional.of(RosterBuilder.invalidAddress(profile.email()));
+        if (login.isEmpty() && profile.equals(UserProfile.NONE))
+            return Optional.of("the row has no name or email address");
+        if (login.isEmpty() && header.has(RosterColumn.EMAIL)) return Optional.of(text + " has no email address");
+        if (login.isEmpty() && header.has(RosterColumn.USER)) return Optional.of(text + " has no user name");
+        return isHeadingOrTotal(row, login, profile)
+                ? Optional.of(text + " looks like a heading or a total, not a person")
+                : Optional.empty();
+    }
+
+    private boolean isHeader(Row row) {
+        return !header.positions().isEmpty()
+                && header.positions().values().stream()
+                        .map(List::getFirst)
+                        .allMatch(at -> row.cell(at)
+                                        .equalsIgnoreCase(header.row().cell(at))
+                                || header.positions().size() > 1
+                                        && RosterColumn.titled(row.cell(at)).isPresent());
+    }
+
+    private static boolean isTestAccount(String login, String name) {
+        return login.endsWith("_previewuser") // Blackboard
+                || RANDOM_LOGIN.matcher(login).matches()
+                        && name.toLowerCase(Locale.ROOT).contains("test");
+    }
+
+    private boolean isHeadingOrTotal(Row row, String login, UserProfile profile) {
+        String label = Stream.of(login, profile.name())
+                .filter(it -> !it.isEmpty())
+                .findFirst()
+                .orElse(profile.number());
+        boolean hasName = profile.name().chars().anyMatch(Character::isLetter);
+        if (!login.isEmpty() && hasName)
+            return login.matches("[0-9]+") && SUMMARY.matcher(profile.name()).matches();
+        if (SUMMARY.matcher(label).matches() || label.endsWith(":")) return true;
+        if (login.isEmpty() && !profile.name().isEmpty())
+            return profile.number().isEmpty() && label.matches("(.* )?[0-9][^ ]*( .*)?");
+        return label.contains(" ")
+                && row.filled().size() == 1
+                && header.positions().size() > 1;
+    }
+
+    private String name(Row row) {
+        String whole = header.cell(row, RosterColumn.NAME);
+        if (!whole.isEmpty()) return RosterText.firstNameFirst(whole);
+        return (header.cell(row, RosterColumn.FIRST_NAME) + " " + header.cell(row, RosterColumn.LAST_NAME)).strip();
+    }
+
+    private List<String> details(Row row) {
+        return IntStream.range(0, row.cells().size())
+                .filter(at -> !header.positionsOf(RosterColumn.GROUPS).contains(at))
+                .mapToObj(row::cell)
+                .filter(cell -> !cell.isEmpty())
+                .toList();
+    }
+
+    private List<String> notes(Row row, RosterGroups groups) {
+        List<String> notes = new ArrayList<>();
+        String surplus = row.cells().stream()
+                .skip(header.row().cells().size())
+                .collect(Collectors.joining(" "))
+                .strip();
+        if (!surplus.isEmpty()) notes.add(RosterText.quoted(surplus) + " is ignored because its column has no header");
+        if (row.mayHideRows())
+            notes.add("a quoted cell spans several lines; check that it does not contain other people");
+        if (!groups.unusable().isEmpty())
+            notes.add(RosterText.quoted(String.join(", ", groups.unusable()))
+                    + " cannot be used as a group name and is ignored");
+        return notes;
+    }
+}

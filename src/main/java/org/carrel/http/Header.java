@@ -1,4 +1,0 @@
-package org.carrel.http;
-
-/// One header field.
-public record Header(String name, String value) {}

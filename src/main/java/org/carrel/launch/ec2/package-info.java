@@ -1,3 +1,0 @@
-/// Machines rented from Amazon EC2, for pools.
-/// `Ec2Engine` is the engine; its library is loaded only where a pool names it.
-package org.carrel.launch.ec2;

@@ -1,3 +1,0 @@
-/// Mails to administrators and users: `Mailer` sends a `Mail`.
-@org.jspecify.annotations.NullMarked
-package org.carrel.mail;

@@ -1,3 +1,0 @@
-/// `SmtpMailer`, the only code that sees the library for mail. See `OptionalLibrary`.
-@org.jspecify.annotations.NullMarked
-package org.carrel.mail.smtp;

@@ -1,2 +1,0 @@
-/// The notices that all users see. Start at `NoticeBoard`.
-package org.carrel.notice;

@@ -1,2 +1,0 @@
-/// Tells administrators what happened to the machines of the cluster. `NodeAlarm` decides, `Notifier` sends.
-package org.carrel.notify;

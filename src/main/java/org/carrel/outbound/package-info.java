@@ -1,2 +1,0 @@
-/// Requests to services outside the cluster, through the machine's HTTP proxy. Start with `OutboundHttp`.
-package org.carrel.outbound;

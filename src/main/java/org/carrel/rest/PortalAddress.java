@@ -1,5 +1,0 @@
-package org.carrel.rest;
-
-/// How the portal is reached.
-/// @param authority host and port
-public record PortalAddress(String scheme, String authority) {}

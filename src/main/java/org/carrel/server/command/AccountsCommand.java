@@ -1,0 +1,86 @@
+package org.carrel.server.command;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.carrel.cli.CommandEnvironment;
+import org.carrel.config.Configuration;
+import org.carrel.config.Configuration.Loaded;
+import org.carrel.config.Settings;
+import org.carrel.launch.process.HomeHandover;
+import org.carrel.launch.process.HomeHandover.Change;
+import org.carrel.server.KindRegistry;
+import org.carrel.server.Launchers;
+import org.carrel.server.Privileges;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "accounts",
+        description = {
+            "List the users whose files are not yet owned by their Linux account. Mapping a user to a Linux account"
+                    + " in `sessions.accounts` does not change the owner of existing files. Those files keep the"
+                    + " uid that Carrel assigned earlier.",
+            "With --adopt, transfer the files of these users to their"
+                    + " Linux accounts. Stop the users' sessions first."
+        },
+        footer = {"", "Example:", "  sudo carrel accounts", "  sudo carrel accounts --adopt"})
+public final class AccountsCommand implements Callable<Integer> {
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "Settings file (default: carrel.yaml in the standard location).")
+    private Optional<Path> file = Optional.empty();
+
+    @Option(
+            names = "--adopt",
+            description = "Transfer each user's files to their Linux account, after asking for confirmation.")
+    private boolean adopt;
+
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
+    private boolean yes;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (!Privileges.isRoot())
+            throw new IOException("only root can change the owner of files; run: sudo carrel accounts");
+        if (!(Configuration.here(file, Map.of(), KindRegistry.ofThisMachine().traits())
+                        .load()
+                instanceof Loaded.Usable usable))
+            throw new IOException("the settings file has errors; run `carrel check` to list them");
+        Settings settings = usable.settings();
+        HomeHandover handover = new HomeHandover(Launchers.directories(settings), Launchers.uids(settings));
+        List<Change> due = handover.due();
+        if (due.isEmpty()) {
+            System.out.println("No files need to be transferred to another account.");
+            return 0;
+        }
+        for (Change change : due)
+            System.out.println(change.home() + ": uid " + change.before() + " -> " + change.account() + " (uid "
+                    + change.uid() + ")");
+        if (!adopt) {
+            System.out.println(
+                    "Next: run `carrel accounts --adopt` to transfer these files to the accounts listed above.");
+            return 0;
+        }
+        if (!yes && !isYes(CommandEnvironment.ofThisProcess(List::of)))
+            throw new IOException("nothing was changed because the transfer was not"
+                    + " confirmed; use --yes to skip the confirmation");
+        for (Change change : due) handover.make(change);
+        System.out.println("Files transferred. New sessions of these users will run under their Linux accounts.");
+        return 0;
+    }
+
+    private static boolean isYes(CommandEnvironment environment) {
+        return environment.terminal()
+                && environment
+                        .ask()
+                        .apply("Transfer these files to the accounts listed above? [y/N] ")
+                        .map(String::strip)
+                        .filter(answer -> answer.equalsIgnoreCase("y") || answer.equalsIgnoreCase("yes"))
+                        .isPresent();
+    }
+}

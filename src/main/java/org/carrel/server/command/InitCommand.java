@@ -1,0 +1,50 @@
+package org.carrel.server.command;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.carrel.config.DefaultPaths;
+import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.cluster.trust.ClusterName;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "init",
+        description = {
+            "Create the key for a new cluster. The key is stored in a directory, which you copy to each node.",
+            "Anyone who has the key can act as any node. An existing key is never overwritten."
+        },
+        footer = {"", "Example:", "  sudo carrel init --name lab"})
+public final class InitCommand implements Callable<Integer> {
+    @Option(
+            names = "--key",
+            paramLabel = "DIR",
+            description = "Directory to create (default: `key`, next to the default carrel.yaml).")
+    private @Nullable Path key;
+
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            defaultValue = "carrel",
+            description = "Name of the cluster (default: ${DEFAULT-VALUE}).")
+    private String name = "carrel";
+
+    @Override
+    public Integer call() throws IOException {
+        Path directory = Optional.ofNullable(key)
+                .orElseGet(() -> DefaultPaths.here().settings().resolve("key"))
+                .toAbsolutePath();
+        ClusterKey.make(directory, new ClusterName(name), Instant.now());
+        System.out.println("Created the key for cluster " + name + " in " + directory + " (fingerprint "
+                + ClusterKey.open(directory).fingerprint() + ").");
+        System.out.println("Next: copy the key to each node, preserving the key's"
+                + " file permissions. Then start Carrel on each node:");
+        System.out.println("  sudo rsync -a " + directory + "/ root@OTHER:" + directory + "/");
+        System.out.println("Keep the key secret. Anyone who has it can act as any node and as any user.");
+        return 0;
+    }
+}

@@ -1,0 +1,188 @@
+package org.carrel.server.command;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.carrel.server.Privileges;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "service",
+        description = "Start Carrel at boot, with systemd or an init script.",
+        subcommands = {ServiceCommand.Install.class, ServiceCommand.Uninstall.class},
+        footer = {"", "Example:", "  sudo carrel service install"})
+public final class ServiceCommand implements Runnable {
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Override
+    public void run() {
+        if (spec != null) spec.commandLine().usage(System.out);
+    }
+
+    enum Init {
+        systemd,
+        lsb
+    }
+
+    /// where the file lies, and whether it is really touched
+    static final class Place {
+        @Option(
+                names = "--root",
+                paramLabel = "DIR",
+                defaultValue = "/",
+                description = "Treat this directory as the root of the file system (default: ${DEFAULT-VALUE}).")
+        private Path root = Path.of("/");
+
+        @Option(
+                names = "--init",
+                description = "Init system, one of: ${COMPLETION-CANDIDATES} (default: the one this machine uses).")
+        private @Nullable Init init;
+
+        @Option(names = "--force", description = "Replace or remove the service file even if Carrel did not create it.")
+        private boolean force;
+
+        @Option(names = "--dry-run", description = "Show what would be done without changing anything.")
+        private boolean dryRun;
+
+        /// Here it counts what runs; of a system that doesn't run, what it has.
+        Init init() {
+            if (init != null) return init;
+            Path sign = root.resolve(isHere() ? "run/systemd/system" : "usr/lib/systemd/systemd");
+            return Files.exists(sign) ? Init.systemd : Init.lsb;
+        }
+
+        private boolean isHere() {
+            return root.equals(Path.of("/"));
+        }
+
+        ServiceFile file() {
+            return switch (init()) {
+                case systemd -> new ServiceFile(root.resolve("etc/systemd/system/carrel.service"), "rw-r--r--");
+                case lsb -> new ServiceFile(root.resolve("etc/init.d/carrel"), "rwxr-xr-x");
+            };
+        }
+
+        /// which `systemctl enable` made
+        Path wanted() {
+            return root.resolve("etc/systemd/system/multi-user.target.wants/carrel.service");
+        }
+
+        void say(String done, String would) {
+            System.out.println("carrel: " + (dryRun ? "would " + would : done) + " " + file().path());
+        }
+
+        void needRoot() throws IOException {
+            if (!dryRun && isHere() && !Privileges.isRoot())
+                throw new IOException(
+                        "only root can change the service; run the command with sudo, or preview it with --dry-run");
+        }
+    }
+
+    @Command(
+            name = "install",
+            mixinStandardHelpOptions = true,
+            description = {
+                "Install a systemd unit or init script that starts Carrel at boot.",
+                "Sessions keep running when Carrel stops, crashes or is upgraded. A"
+                        + " service file that Carrel did not create is not overwritten."
+            },
+            footer = {"", "Example:", "  sudo carrel service install --config /etc/carrel/carrel.yaml"})
+    static final class Install implements Callable<Integer> {
+        @Option(
+                names = "--config",
+                paramLabel = "FILE",
+                description = "Settings file (default: carrel.yaml in the standard location).")
+        private @Nullable Path config;
+
+        @Option(names = "--print", description = "Print the service file instead of installing it.")
+        private boolean print;
+
+        @Mixin
+        private Place place = new Place();
+
+        @Override
+        public Integer call() throws IOException {
+            ServiceUnit unit = unit();
+            String text = place.init() == Init.systemd ? unit.systemd() : unit.initScript();
+            if (print) {
+                System.out.print(text);
+                return 0;
+            }
+            place.needRoot();
+            switch (place.file().write(text, place.force, !place.dryRun)) {
+                case WRITTEN -> place.say("wrote", "write");
+                case REPLACED -> place.say("replaced", "replace");
+                case AS_IT_WAS, REMOVED, NOT_THERE ->
+                    place.say("nothing to do, already installed:", "keep the existing");
+            }
+            System.out.println("Next: " + next());
+            return 0;
+        }
+
+        private String next() {
+            boolean here = place.isHere();
+            return switch (place.init()) {
+                case systemd ->
+                    here
+                            ? "systemctl daemon-reload && systemctl enable --now carrel"
+                            : "systemctl --root=" + place.root + " enable carrel";
+                case lsb ->
+                    "update-rc.d carrel defaults"
+                            + (here ? " && service carrel start" : " (run this inside the target system)");
+            };
+        }
+
+        private ServiceUnit unit() throws IOException {
+            String program = System.getProperty("carrel.program");
+            if (program == null)
+                throw new IOException("could not determine the path of the `carrel` script, which the service needs."
+                        + " Run the installation through that script: ./carrel service install");
+            return new ServiceUnit(
+                    Path.of(program),
+                    Optional.ofNullable(config)
+                            .map(file -> file.toAbsolutePath().normalize()),
+                    Optional.ofNullable(System.getenv("CARREL_JAVA_HOME"))
+                            .filter(home -> !home.isEmpty())
+                            .map(Path::of));
+        }
+    }
+
+    @Command(
+            name = "uninstall",
+            mixinStandardHelpOptions = true,
+            description = "Remove the service file created by `carrel service"
+                    + " install`. This command does not stop Carrel.",
+            footer = {"", "Example:", "  sudo carrel service uninstall"})
+    static final class Uninstall implements Callable<Integer> {
+        @Mixin
+        private Place place = new Place();
+
+        @Override
+        public Integer call() throws IOException {
+            place.needRoot();
+            switch (place.file().remove(place.force, !place.dryRun)) {
+                case REMOVED -> place.say("removed", "remove");
+                case NOT_THERE, AS_IT_WAS, WRITTEN, REPLACED ->
+                    place.say("nothing to do, file not found:", "do nothing, file not found:");
+            }
+            boolean linked = Files.isSymbolicLink(place.wanted());
+            if (place.init() == Init.systemd && linked && !place.dryRun) Files.delete(place.wanted());
+            System.out.println(
+                    switch (place.init()) {
+                        case systemd ->
+                            "Next: run `systemctl daemon-reload`. To stop Carrel as well,"
+                                    + " run `systemctl stop carrel`; sessions keep running.";
+                        case lsb -> "Next: update-rc.d carrel remove";
+                    });
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package org.carrel.server.command;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.carrel.base.logging.Logging;
+import org.carrel.base.yaml.SettingsReport;
+import org.carrel.config.Configuration;
+import org.carrel.config.Configuration.Loaded;
+import org.carrel.config.Settings.LogFormat;
+import org.carrel.server.KindRegistry;
+import org.carrel.server.RootAhead;
+import org.carrel.server.ServerProcess;
+import org.carrel.server.StartException;
+import org.carrel.server.StartupChecks;
+import org.carrel.server.TakeOver;
+import org.carrel.tools.startupcache.WarmCommand;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "up",
+        description = "Start Carrel on this machine with the settings in carrel.yaml.",
+        footer = {"", "Example:", "  carrel up --config /etc/carrel/carrel.yaml"})
+public final class UpCommand implements Callable<Integer> {
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "Settings file (default: the path that `carrel check` shows).")
+    private @Nullable Path config;
+
+    @Option(names = "--name", paramLabel = "NAME", description = "Name of this node.")
+    private @Nullable String name;
+
+    @Option(
+            names = "--listen",
+            paramLabel = "ADDRESS:PORT",
+            description = "Address and port to listen on (default: 127.0.0.1:8080).")
+    private @Nullable String listen;
+
+    @Option(
+            names = "--roles",
+            paramLabel = "ROLES",
+            description = "Roles of this node: `agent` (runs sessions), `gateway`"
+                    + " (serves users), or `agent,gateway` (the default).")
+    private @Nullable String roles;
+
+    @Option(
+            names = "--end-sessions",
+            description = {
+                "When Carrel stops, also stop its sessions and leave the cluster. Use this option in a container.",
+                "The setting `drain` specifies how long Carrel waits for"
+                        + " open Rserve connections to close before it stops."
+            })
+    private boolean endSessions;
+
+    @Mixin
+    private TakeOver.Wish wanted = new TakeOver.Wish();
+
+    private final Optional<RootAhead> ahead;
+
+    /// @param ahead what was begun before the words were read; empty without root
+    public UpCommand(Optional<RootAhead> ahead) {
+        this.ahead = ahead;
+    }
+
+    @Override
+    public Integer call() throws StartException, InterruptedException {
+        try {
+            return up();
+        } catch (IOException | RuntimeException failed) {
+            throw StartException.of(failed);
+        }
+    }
+
+    /// A flag or a variable is named as what it is.
+    private static boolean isOfFile(SettingsReport settingsReport) {
+        return settingsReport.findings().stream()
+                .filter(finding -> finding.severity() == SettingsReport.Severity.ERROR)
+                .map(finding -> finding.where().source())
+                .anyMatch(source -> !source.startsWith("--") && !source.startsWith("CARREL_"));
+    }
+
+    private int up() throws IOException, StartException, InterruptedException {
+        Map<String, String> flags = new HashMap<>();
+        if (name != null) flags.put("node.name", name);
+        if (roles != null) flags.put("node.roles", roles);
+        if (listen != null) flags.put("listen", listen);
+        KindRegistry plugIns = KindRegistry.ofThisMachine();
+        Configuration configuration = Configuration.here(Optional.ofNullable(config), flags, plugIns.traits());
+        return switch (configuration.load()) {
+            case Loaded.Unusable(var settingsReport) -> {
+                System.err.print(settingsReport.pretty());
+                System.err.println("carrel: not started; fix "
+                        + (isOfFile(settingsReport)
+                                ? configuration.path() + " and verify it with `carrel check`"
+                                : "the command-line option or environment variable named above"));
+                yield 1;
+            }
+            case Loaded.Usable(var settings, var settingsReport) -> {
+                if (!settingsReport.findings().isEmpty()) System.err.print(settingsReport.pretty());
+                Logging.use(settings.log() == LogFormat.JSON ? Logging.Format.JSON : Logging.Format.PLAIN);
+                TakeOver from = wanted.ask(settings);
+                StartupChecks.look(
+                        settings,
+                        new StartupChecks.Words(
+                                "`state-directory` in " + configuration.path(), "--listen ADDRESS:PORT"),
+                        from.listeners());
+                StartupChecks.users(settings.usersFile());
+                ServerProcess.Manner manner =
+                        endSessions ? ServerProcess.endingSessions(settings.drain()) : ServerProcess.LEAVING_SESSIONS;
+                yield new ServerProcess(ahead, settings, configuration, plugIns, manner)
+                        .until(wanted.me(), from, WarmCommand::rehearse);
+            }
+        };
+    }
+}

@@ -1,0 +1,75 @@
+package org.carrel.server.health;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.cluster.view.NodeFacts;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.base.Troubles;
+import org.carrel.cluster.view.View;
+
+/// Reports nodes whose CPU or memory has been exhausted for at least `LASTING`. A short peak, such as a class that
+/// starts its sessions, is normal.
+public final class OverloadedNodes implements Troubles {
+    static final Duration LASTING = Duration.ofMinutes(2);
+    private static final int START_PERCENT = 95;
+    /// Lower than `START_PERCENT`, so that a small dip does not restart the count.
+    private static final int END_PERCENT = 85;
+
+    private final InstantSource clock;
+
+    private volatile Map<Resource, Instant> exhaustedSince = Map.of();
+
+    record Resource(NodeName node, String name) {}
+
+    public OverloadedNodes(InstantSource clock) {
+        this.clock = clock;
+    }
+
+    public void note(View view) {
+        Stream<NodeFacts> others = view.others().values().stream()
+                .filter(node -> node.state() != OtherNode.State.UNREACHABLE)
+                .flatMap(node -> node.hint().stream())
+                .map(OtherNode.Hint::facts);
+        Map<Resource, Double> used = new LinkedHashMap<>();
+        Stream.concat(view.nodes().stream(), others).forEach(node -> {
+            used.put(new Resource(node.name(), "CPU"), node.cpuPercent());
+            used.put(
+                    new Resource(node.name(), "memory"),
+                    100.0 * node.memoryUsedBytes() / Math.max(1, node.memoryTotalBytes()));
+        });
+        note(used);
+    }
+
+    void note(Map<Resource, Double> percentUsed) {
+        Map<Resource, Instant> next = new LinkedHashMap<>();
+        percentUsed.forEach((resource, percent) -> {
+            if (percent >= (exhaustedSince.containsKey(resource) ? END_PERCENT : START_PERCENT))
+                next.put(resource, exhaustedSince.getOrDefault(resource, clock.instant()));
+        });
+        exhaustedSince = next;
+    }
+
+    @Override
+    public List<Trouble> present() {
+        List<Trouble> problems = new ArrayList<>();
+        exhaustedSince.forEach((resource, since) -> {
+            Duration length = Duration.between(since, clock.instant());
+            if (length.compareTo(LASTING) >= 0 && problems.size() < MOST)
+                problems.add(
+                        new Trouble(
+                                "overload",
+                                "node " + resource.node() + " has been using almost all of its " + resource.name()
+                                        + " for " + length.toMinutes()
+                                        + " minutes, so sessions may be slow or fail to start",
+                                "check which sessions or other programs use the most. Stop them, drain the node, or add a node"));
+        });
+        return problems;
+    }
+}

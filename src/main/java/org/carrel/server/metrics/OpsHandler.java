@@ -1,0 +1,108 @@
+package org.carrel.server.metrics;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Request;
+import org.carrel.base.http.RoutedHandler;
+import org.carrel.base.http.Routes;
+import org.carrel.base.http.Routes.Row;
+import org.carrel.base.json.Json;
+import org.carrel.base.metrics.Metrics;
+import org.carrel.domain.access.AccessPolicy;
+import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.access.Denial;
+
+/// `/metrics`, `/health/live` and `/health/ready`, for machines.
+///
+/// A problem makes the node unready only if it is this node's own, such as a full disk. A mistake in the settings is a
+/// warning: it usually reaches all nodes at once, and a load balancer would then have no node left.
+///
+/// Anyone may read the status. Metrics and the details of problems require a request from this machine, or the
+/// scope `metrics` or `admin`.
+public final class OpsHandler implements RoutedHandler {
+    private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
+
+    private final Metrics metrics;
+    private final List<Check> checks;
+    private final Routes routes = new Routes(
+            List.of(
+                    new Row(Routes.READ, "/metrics", AccessRule.METRICS, _ -> readMetrics()),
+                    new Row(Routes.READ, "/health/live", AccessRule.ANYONE, _ -> live()),
+                    new Row(Routes.READ, "/health/ready", AccessRule.ANYONE, request -> ready(mayRead(request)))),
+            (_, denial) -> refuse(denial));
+
+    /// @param problem  a message while there is a problem
+    /// @param required whether the problem makes the node unready; otherwise it is a warning
+    public record Check(String name, Supplier<Optional<String>> problem, boolean required) {}
+
+    public OpsHandler(Metrics metrics, List<Check> checks) {
+        this.metrics = metrics;
+        this.checks = List.copyOf(checks);
+    }
+
+    @Override
+    public Routes routes() {
+        return routes;
+    }
+
+    @Override
+    public Answer unrouted(Request request) {
+        return routes.knows(request.head().path())
+                ? Answer.text(405, "method not allowed; use GET\n").with("Allow", Routes.READ)
+                : Answer.text(404, "page not found\n");
+    }
+
+    @Override
+    public Answer answer(Request request) throws IOException, InterruptedException {
+        Answer answer = RoutedHandler.super.answer(request);
+        return answer instanceof Answer.Whole whole ? whole.with("Cache-Control", "no-store") : answer;
+    }
+
+    private static Answer.Whole live() {
+        return Answer.json(200, Json.bytes(Map.of("live", true)));
+    }
+
+    private Answer.Whole readMetrics() {
+        return Answer.of(200, PROMETHEUS, metrics.scrape().getBytes(StandardCharsets.UTF_8));
+    }
+
+    private Answer.Whole ready(boolean detailed) {
+        Map<String, String> obstacles = new LinkedHashMap<>();
+        Map<String, String> warnings = new LinkedHashMap<>();
+        for (Check check : checks)
+            problem(check).ifPresent(it -> (check.required() ? obstacles : warnings).put(check.name(), it));
+        Map<String, Object> body = new LinkedHashMap<>();
+        body.put("ready", obstacles.isEmpty());
+        if (detailed && !obstacles.isEmpty()) body.put("notReady", obstacles);
+        if (detailed && !warnings.isEmpty()) body.put("warnings", warnings);
+        Answer.Whole answer = Answer.json(obstacles.isEmpty() ? 200 : 503, Json.bytes(body));
+        return obstacles.isEmpty() ? answer : answer.with("Retry-After", "5");
+    }
+
+    private static Optional<String> problem(Check check) {
+        try {
+            return check.problem().get();
+        } catch (RuntimeException broken) {
+            return Optional.of("the health check could not be run: " + broken);
+        }
+    }
+
+    private static Answer.Whole refuse(Denial denial) {
+        int status = denial instanceof Denial.MissingScope ? 403 : 401;
+        Answer.Whole answer = Answer.text(
+                status,
+                "to read metrics, use a token with the scope `metrics`, or"
+                        + " connect from the machine that Carrel runs on\n");
+        return status == 401 ? answer.with("WWW-Authenticate", "Bearer realm=\"carrel\"") : answer;
+    }
+
+    private static boolean mayRead(Request request) {
+        return AccessPolicy.allows(request.requester(), AccessRule.METRICS);
+    }
+}

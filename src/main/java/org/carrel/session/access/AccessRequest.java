@@ -1,0 +1,13 @@
+package org.carrel.session.access;
+
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.Principal;
+
+/// Somebody wants to reach a session.
+public record AccessRequest(SessionId session, Principal by, Traffic kind) {
+    public enum Traffic {
+        HTTP,
+        WEBSOCKET,
+        TCP
+    }
+}

@@ -1,0 +1,89 @@
+package org.carrel.session.kind;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// What a `jupyter-lab` runs on, told by the names of what is installed for its Python: `NAME-VERSION.dist-info`. No
+/// program is run, which would take a second.
+final class JupyterPackages {
+    private static final Version LAB_ON_JUPYTER_SERVER = new Version(3, 0);
+    /// jupyter-server's changelog; JupyterLab 3.0 came before it
+    private static final Version SERVER_WITH_SOCKETS = new Version(1, 9);
+    private static final Pattern INTERPRETER = Pattern.compile("#! ?(/\\S+)/bin/python\\S*");
+    private static final int LINE_BYTES_MOST = 256;
+
+    private JupyterPackages() {}
+
+    private record Version(int major, int minor) implements Comparable<Version> {
+        private static final Comparator<Version> ORDER =
+                Comparator.comparingInt(Version::major).thenComparingInt(Version::minor);
+
+        @Override
+        public int compareTo(Version other) {
+            return ORDER.compare(this, other);
+        }
+    }
+
+    /// @return false too when it can't be told
+    static boolean listenOnSockets(Path lab) {
+        List<Path> prefixes = prefixes(lab);
+        return isAtLeast(LAB_ON_JUPYTER_SERVER, "jupyterlab", prefixes)
+                && isAtLeast(SERVER_WITH_SOCKETS, "jupyter_server", prefixes);
+    }
+
+    private static boolean isAtLeast(Version wanted, String name, List<Path> prefixes) {
+        return prefixes.stream()
+                .flatMap(prefix -> installed(name, prefix).stream())
+                .findFirst()
+                .filter(found -> found.compareTo(wanted) >= 0)
+                .isPresent();
+    }
+
+    /// Where the program lies, and its interpreter: one in `/usr/local` may use packages of `/usr`.
+    private static List<Path> prefixes(Path program) {
+        List<Path> prefixes = new ArrayList<>();
+        try (InputStream bytes = Files.newInputStream(program)) {
+            prefixes.add(program.toRealPath().resolve("../..").normalize());
+            Matcher interpreter =
+                    INTERPRETER.matcher(new String(bytes.readNBytes(LINE_BYTES_MOST), StandardCharsets.UTF_8));
+            if (interpreter.lookingAt()) prefixes.add(Path.of(interpreter.group(1)));
+        } catch (IOException unreadable) {
+            // then nothing is known of it
+        }
+        return prefixes;
+    }
+
+    /// The newest, where an older Python left its own behind.
+    private static Optional<Version> installed(String name, Path prefix) {
+        Pattern named = Pattern.compile(Pattern.quote(name) + "-(\\d{1,6})\\.(\\d{1,6})\\D.*");
+        return entries(prefix.resolve("lib"), "python3*").stream()
+                .flatMap(python -> Stream.of("site-packages", "dist-packages").map(python::resolve))
+                .flatMap(packages -> entries(packages, name + "-*.{dist,egg}-info").stream())
+                .map(info -> named.matcher(info.getFileName().toString()))
+                .filter(Matcher::matches)
+                .map(version -> new Version(Integer.parseInt(version.group(1)), Integer.parseInt(version.group(2))))
+                .max(Comparator.naturalOrder());
+    }
+
+    private static List<Path> entries(Path directory, String glob) {
+        try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, glob)) {
+            List<Path> all = new ArrayList<>();
+            found.forEach(all::add);
+            return all;
+        } catch (IOException | DirectoryIteratorException absent) {
+            return List.of();
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package org.carrel.session.kind;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.carrel.domain.app.App;
+
+/// The startup files that adapt Shiny apps which were written for a laptop or for another server.
+final class ShinyHosting {
+    static final String LOAD = """
+            local({ e <- new.env(parent = baseenv()); sys.source(Sys.getenv("CARREL_HOSTING"), e); e$hook() })""";
+
+    private static final String SCRIPT = "hosting.R";
+    private static final String PROFILE = "profile.R";
+    private static final Map<String, String> SCRIPT_FILE = OwnFiles.read("/shiny/", List.of(SCRIPT));
+    private static final Map<String, String> PROFILE_FILE = OwnFiles.read("/publish/", List.of(PROFILE));
+
+    private ShinyHosting() {}
+
+    static void addTo(Map<String, String> environment, Map<String, String> files, App app, KindDriver.Site site) {
+        environment.put("CARREL_HOSTING", site.baseDirectory() + "/" + SCRIPT);
+        files.putAll(SCRIPT_FILE);
+        if (environment.containsKey("R_PROFILE_USER") || app.directory().isEmpty()) return;
+        Path directory = Path.of(app.directory().get());
+        if (Files.exists(directory.resolve(".Rprofile")) && !hasProjectLibrary(app, directory)) {
+            environment.put("R_PROFILE_USER", site.baseDirectory() + "/" + PROFILE);
+            files.putAll(PROFILE_FILE);
+        }
+    }
+
+    /// Without their library, renv and packrat either fail or hide the packages that are installed on the node.
+    private static boolean hasProjectLibrary(App app, Path directory) {
+        boolean mayBeElsewhere =
+                app.isContained() || app.environment().keySet().stream().anyMatch(name -> name.startsWith("RENV_"));
+        return Files.isDirectory(directory.resolve("packrat/lib"))
+                || Files.exists(directory.resolve("renv/activate.R"))
+                        && (mayBeElsewhere
+                                || Files.isDirectory(directory.resolve("renv/library"))
+                                || Files.isDirectory(directory.resolve("renv/profiles")));
+    }
+}

@@ -1,0 +1,95 @@
+package org.carrel.session.placement;
+
+import java.time.Duration;
+import java.util.List;
+import org.carrel.domain.access.AccessPolicy;
+import org.carrel.domain.app.App;
+import org.carrel.domain.session.End;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.user.Owner;
+import org.carrel.base.http.Feed;
+import org.carrel.base.http.RequestId;
+import org.carrel.session.Begun;
+import org.carrel.cluster.view.Outlook;
+import org.carrel.session.SessionRequest;
+import org.carrel.session.Sessions;
+import org.carrel.session.Starts;
+import org.carrel.auth.identity.UserStatuses;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
+
+/// Starts a user's session only after the sessions of a former account with the same name have ended. Placements know
+/// users only by name, so they would return the former account's session, and both would run as one system user.
+/// @param timeout how long a request waits for those sessions to end
+public record AccountStarts(Starts starts, Sessions sessions, Views views, UserStatuses users, Duration timeout)
+        implements Starts {
+    public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Begun STILL_RUNNING = new Begun.Impossible(
+            "a previous account with your user name still has a running session; try again in a minute");
+
+    @Override
+    public Begun start(SessionRequest request) throws InterruptedException {
+        Owner user = request.key().owner();
+        if (!ofFormerAccounts(user, views.current()).isEmpty() && !endFormerSessions(user)) return STILL_RUNNING;
+        Begun begun = starts.start(isHeldByFormerAccount(request.key()) ? elsewhere(request) : request);
+        return begun instanceof Begun.Existing(var session) && isOfFormerAccount(session) ? STILL_RUNNING : begun;
+    }
+
+    /// Leaves out sessions on unreachable nodes, which end them when they are back.
+    private List<Session> ofFormerAccounts(Owner user, View view) {
+        return view.table().ofOwner(user).values().stream()
+                .filter(it -> it.state().isLive() && view.silentSince(it).isEmpty() && isOfFormerAccount(it))
+                .toList();
+    }
+
+    /// Nodes end these sessions by themselves, except nodes of earlier versions.
+    /// @return whether all have ended
+    private boolean endFormerSessions(Owner user) throws InterruptedException {
+        for (Session session : ofFormerAccounts(user, views.current()))
+            if (users.isOwnerGone(session)) sessions.stop(session.id(), End.Stopped.ACCOUNT_REMOVED);
+        long deadline = System.nanoTime() + timeout.toNanos();
+        try (Feed<View> changes = views.follow(user)) {
+            while (!ofFormerAccounts(user, views.current()).isEmpty()) {
+                long left = deadline - System.nanoTime();
+                if (left <= 0 || changes.ended()) return false;
+                changes.next(Duration.ofNanos(left));
+            }
+        }
+        return true;
+    }
+
+    private boolean isHeldByFormerAccount(SessionKey key) {
+        return views.current().live(key).filter(this::isOfFormerAccount).isPresent();
+    }
+
+    private boolean isOfFormerAccount(Session session) {
+        return AccessPolicy.isOfFormerAccount(session.owner(), session, users);
+    }
+
+    private static SessionRequest elsewhere(SessionRequest request) {
+        return new SessionRequest(
+                request.key(), request.ticket(), request.on(), request.selection(), true, request.waits());
+    }
+
+    @Override
+    public Outlook outlook(SessionKey key, App app) {
+        return starts.outlook(key, app);
+    }
+
+    @Override
+    public boolean isTooLarge(App app) {
+        return starts.isTooLarge(app);
+    }
+
+    @Override
+    public void callOff(SessionKey key, RequestId ticket) {
+        starts.callOff(key, ticket);
+    }
+
+    @Override
+    public void leave(SessionKey key, RequestId ticket) {
+        starts.leave(key, ticket);
+    }
+}

@@ -1,0 +1,147 @@
+package org.carrel.session.placement;
+
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.carrel.domain.app.AppId;
+import org.carrel.domain.machine.Capacity;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.machine.Resources;
+import org.carrel.domain.node.NodeLoad;
+import org.carrel.domain.placement.KnownNode;
+import org.carrel.domain.placement.KnownNode.Reach;
+import org.carrel.domain.placement.KnownNodes;
+import org.carrel.domain.session.Session;
+import org.carrel.cluster.view.NodeFacts;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
+
+/// Folds what this node knows of the members into what a placement wants to know. Decides nothing.
+final class NodeTracker {
+    private static final NodeLoad UNKNOWN = new NodeLoad(new Capacity(Resources.NONE, 0, 1), Resources.NONE, 0, 0, 0);
+
+    private static final String GATEWAY = "gateway";
+
+    private final Views views;
+    private final Supplier<Set<AppId>> apps;
+    private final Map<String, String> labels;
+    private final InstantSource time;
+    private final Map<NodeName, Instant> since = new HashMap<>();
+    private View folded = View.EMPTY;
+    private Set<AppId> had = Set.of();
+    private KnownNodes knownNodes = new KnownNodes(List.of());
+
+    /// @param apps   this node has, whether or not they could start just now
+    /// @param labels of this node
+    /// @param time   steady
+    NodeTracker(Views views, Supplier<Set<AppId>> apps, Map<String, String> labels, InstantSource time) {
+        this.views = views;
+        this.apps = apps;
+        this.labels = Map.copyOf(labels);
+        this.time = time;
+    }
+
+    /// The same object as long as nothing has changed.
+    synchronized KnownNodes current() {
+        View view = views.current();
+        Set<AppId> has = apps.get();
+        if (view == folded && has.equals(had)) return knownNodes;
+        had = has;
+        List<KnownNode> members = new ArrayList<>();
+        view.nodes().forEach(facts -> members.add(own(facts, view, has)));
+        Set<NodeName> own = members.stream().map(KnownNode::name).collect(Collectors.toSet());
+        view.others().forEach((name, other) -> {
+            if (!own.contains(name)) members.add(other(name, other));
+        });
+        since.keySet().retainAll(members.stream().map(KnownNode::name).collect(Collectors.toSet()));
+        folded = view;
+        knownNodes = new KnownNodes(members);
+        return knownNodes;
+    }
+
+    /// The node that counts what is limited: the gateway that has run longest, of those that can be reached.
+    /// Each says of itself since when, so all agree, and nobody who comes takes the count from another. This
+    /// node is a gateway: it begins something.
+    Optional<NodeName> quotaServer() {
+        View view = views.current();
+        Stream<NodeFacts> others = view.others().values().stream()
+                .filter(other -> reach(other.state()) == Reach.UP)
+                .flatMap(other -> other.hint().stream())
+                .filter(hint -> hint.roles().contains(GATEWAY))
+                .map(OtherNode.Hint::facts);
+        return Stream.concat(view.nodes().stream(), others)
+                .min(Comparator.comparing(NodeFacts::since)
+                        .thenComparing(facts -> facts.name().value()))
+                .map(NodeFacts::name);
+    }
+
+    private KnownNode own(NodeFacts facts, View view, Set<AppId> has) {
+        return new KnownNode(
+                facts.name(),
+                Reach.UP,
+                firstSeen(facts.name()),
+                facts.draining(),
+                has,
+                labels,
+                load(facts),
+                Optional.of(view.sessions().values().stream()
+                        .filter(session -> session.node().equals(facts.name()))
+                        .filter(session -> session.state().isLive())
+                        .map(Session::key)
+                        .collect(Collectors.toSet())));
+    }
+
+    private KnownNode other(NodeName name, OtherNode other) {
+        Reach reach = reach(other.state());
+        boolean leaves = other.state() == OtherNode.State.LEAVING;
+        Instant since = firstSeen(name);
+        return other.hint()
+                .map(hint -> new KnownNode(
+                        name,
+                        reach,
+                        since,
+                        leaves || hint.facts().draining(),
+                        hint.apps(),
+                        hint.labels(),
+                        load(hint.facts()),
+                        hint.sessionsLeftOut() > 0
+                                ? Optional.empty()
+                                : Optional.of(hint.sessions().stream()
+                                        .map(OtherNode.SessionHint::key)
+                                        .collect(Collectors.toSet()))))
+                .orElseGet(
+                        () -> new KnownNode(name, reach, since, leaves, Set.of(), Map.of(), UNKNOWN, Optional.empty()));
+    }
+
+    private Instant firstSeen(NodeName name) {
+        return since.computeIfAbsent(name, it -> time.instant());
+    }
+
+    private static NodeLoad load(NodeFacts facts) {
+        return new NodeLoad(
+                facts.capacity(),
+                facts.committed(),
+                facts.sessions() + facts.guests().size(),
+                facts.starting(),
+                facts.queued());
+    }
+
+    /// Whoever is about to come or go can be asked as well as the others.
+    private static Reach reach(OtherNode.State state) {
+        return switch (state) {
+            case UP, JOINING, DRAINING, LEAVING -> Reach.UP;
+            case SUSPECT -> Reach.SUSPECT;
+            case UNREACHABLE -> Reach.UNREACHABLE;
+        };
+    }
+}

@@ -1,0 +1,48 @@
+package org.carrel.session.sharing;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.carrel.domain.session.SessionId;
+
+/// What stands in a link into a session: which one, and 128 random bits. Nobody keeps it but who has the link.
+public record ShareCode(SessionId session, String secret) {
+    private static final SecureRandom RANDOM = new SecureRandom();
+    private static final int SECRET_BYTES = 16;
+    private static final Pattern SHAPE = Pattern.compile("[a-z2-7]{16}-[0-9a-f]{32}");
+
+    public static ShareCode to(SessionId session) {
+        byte[] secret = new byte[SECRET_BYTES];
+        RANDOM.nextBytes(secret);
+        return new ShareCode(session, HexFormat.of().formatHex(secret));
+    }
+
+    public static Optional<ShareCode> read(String text) {
+        if (!SHAPE.matcher(text).matches()) return Optional.empty();
+        return Optional.of(new ShareCode(
+                new SessionId(text.substring(0, SessionId.LENGTH)), text.substring(SessionId.LENGTH + 1)));
+    }
+
+    public String text() {
+        return session + "-" + secret;
+    }
+
+    /// By which the session's node knows it: SHA-256, in hex.
+    public String digest() {
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(text().getBytes(StandardCharsets.US_ASCII));
+            return HexFormat.of().formatHex(hash);
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible); // every Java has it
+        }
+    }
+
+    @Override
+    public String toString() {
+        return session + "-…";
+    }
+}

@@ -1,3 +1,0 @@
-/// Numbers for Prometheus, health checks, and the format of log lines.
-/// `Metrics` names what is counted.
-package org.carrel.telemetry;

@@ -1,0 +1,126 @@
+package org.carrel.tools.importers;
+
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.carrel.auth.file.PasswordHash;
+import org.carrel.auth.file.UserLines;
+import org.carrel.tools.importers.ImportResult.Person;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// Where an import leaves what it made: on standard output, or in a file with the users beside it.
+public final class ImportTarget {
+    /// The group is the one Carrel runs as: it is given the file at the next start.
+    private static final FileAttribute<?> FOR_ITS_GROUP =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----"));
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "FILE",
+            description = {
+                "Write the settings to FILE. Imported users and their password"
+                        + " hashes go to a file named `users` in the same directory.",
+                "Existing files are never overwritten."
+            })
+    private @Nullable Path output;
+
+    void put(ImportResult importResult) throws IOException {
+        Path target = output;
+        if (target == null) System.out.print(importResult.settings());
+        else write(importResult, target.toAbsolutePath());
+        importResult.notes().forEach(System.err::println);
+        if (target != null) System.err.println("Next: " + next(importResult, target));
+        else if (!importResult.people().isEmpty())
+            System.err.println(amount(importResult.people().size(), "user")
+                    + " not printed. Use -o carrel.yaml to write users and their"
+                    + " password hashes to a file named `users` in the same directory.");
+    }
+
+    private static String next(ImportResult importResult, Path settings) {
+        String hosts = importResult.settings().contains("\nhosts:")
+                ? ""
+                : "in the setting `hosts`, add the host name that users enter in their"
+                        + " browser; requests for other host names are refused.\nThen: ";
+        String somebody = importResult.people().isEmpty()
+                ? "\nThen: add users with `carrel user add NAME`. To"
+                        + " create an administrator, append `--group admin`."
+                : "";
+        return hosts + checkAndStart(settings) + somebody;
+    }
+
+    public static String checkAndStart(Path settings) {
+        return "run `carrel check " + settings + "`, and start Carrel with `carrel up --config " + settings
+                + "` (or `systemctl restart carrel` if it runs as a service).";
+    }
+
+    /// @throws IOException when any of them exists; the message has the commands that move them away
+    public static void mustBeNew(List<Path> files) throws IOException {
+        List<String> existing =
+                files.stream().filter(Files::exists).map(Path::toString).toList();
+        if (existing.isEmpty()) return;
+        List<String> moves = existing.stream()
+                .map(file -> "mv " + file + " " + file + ".old")
+                .toList();
+        throw new IOException(
+                String.join(" and ", existing) + (existing.size() == 1 ? " already exists" : " already exist")
+                        + ", and the import never overwrites a file. Run `" + String.join(" && ", moves)
+                        + "` and repeat the import. Alternatively, choose another location with -o");
+    }
+
+    private static void write(ImportResult importResult, Path settings) throws IOException {
+        Path users = settings.resolveSibling("users");
+        Path directory = settings.resolveSibling("");
+        if (!Files.isDirectory(directory))
+            throw new IOException(
+                    "the directory " + directory + " does not exist; create it, or choose another location with -o");
+        mustBeNew(importResult.people().isEmpty() ? List.of(settings) : List.of(settings, users));
+        try {
+            List<String> lines = lines(importResult.people());
+            // without one nothing starts, though all apps may be open to visitors
+            if (!importResult.people().isEmpty() || Files.notExists(users))
+                create(users, "# name:hash:groups\n" + String.join("", lines), FOR_ITS_GROUP);
+            create(settings, importResult.settings());
+            System.err.println("Wrote " + settings + " (" + amount(importResult.apps(), "app") + ")"
+                    + (importResult.people().isEmpty()
+                            ? ""
+                            : " and " + users + " (" + amount(lines.size(), "user") + ")")
+                    + ".");
+        } catch (FileAlreadyExistsException justNow) {
+            throw new IOException(
+                    justNow.getFile()
+                            + " was not written, because another process created a file with that name during the import",
+                    justNow);
+        }
+    }
+
+    private static String amount(int count, String word) {
+        return count + " " + word + (count == 1 ? "" : "s");
+    }
+
+    private static List<String> lines(List<Person> people) {
+        List<String> lines = new ArrayList<>();
+        for (Person person : people)
+            try {
+                lines.add(UserLines.line(person.user(), PasswordHash.of(person.password()), person.groups()) + "\n");
+            } catch (IllegalArgumentException refused) {
+                System.err.println("Skipped user " + person.user() + ": " + refused.getMessage());
+            }
+        return lines;
+    }
+
+    private static void create(Path file, String text, FileAttribute<?>... mode) throws IOException {
+        try (var out =
+                Files.newByteChannel(file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), mode)) {
+            var bytes = java.nio.ByteBuffer.wrap(text.getBytes(java.nio.charset.StandardCharsets.UTF_8));
+            while (bytes.hasRemaining()) out.write(bytes);
+        }
+    }
+}

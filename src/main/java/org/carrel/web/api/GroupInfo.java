@@ -1,0 +1,4 @@
+package org.carrel.web.api;
+
+/// @param members the number of users who are known to be in the group and can sign in
+public record GroupInfo(String name, int members) {}

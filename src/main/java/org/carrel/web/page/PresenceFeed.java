@@ -1,0 +1,54 @@
+package org.carrel.web.page;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.Principal;
+import org.carrel.base.http.Answer.Event;
+import org.carrel.base.http.Feed;
+import org.carrel.session.access.AccessRequest;
+import org.carrel.session.access.Admission;
+import org.carrel.session.access.Admission.Verdict;
+import org.carrel.session.access.Lease;
+
+/// A feed whose reader is there: as long as it is open, a page of the session is, whichever gateway it is read through.
+/// So its node knows when a visitor has left, also of an app that keeps no connection of its own.
+final class PresenceFeed implements Feed<Event> {
+    private final Feed<Event> feed;
+    private final Lease lease;
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    private PresenceFeed(Feed<Event> feed, Lease lease) {
+        this.feed = feed;
+        this.lease = lease;
+        lease.connections(1);
+    }
+
+    /// @return the feed as it is while its session is starting
+    static Feed<Event> of(Feed<Event> feed, Admission admission, SessionId session, Principal by)
+            throws InterruptedException {
+        return admission.admit(new AccessRequest(session, by, AccessRequest.Traffic.WEBSOCKET))
+                        instanceof Verdict.Open open
+                ? new PresenceFeed(feed, open.lease())
+                : feed;
+    }
+
+    @Override
+    public Optional<Event> next(Duration patience) throws InterruptedException {
+        return feed.next(patience);
+    }
+
+    @Override
+    public boolean ended() {
+        return feed.ended();
+    }
+
+    @Override
+    public void close() {
+        feed.close();
+        if (!closed.compareAndSet(false, true)) return;
+        lease.connections(-1);
+        lease.close();
+    }
+}

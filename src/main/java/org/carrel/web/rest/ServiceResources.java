@@ -1,0 +1,188 @@
+package org.carrel.web.rest;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.CopyInfo;
+import org.carrel.base.json.Items;
+import org.carrel.web.api.LaunchRequest;
+import org.carrel.web.api.LaunchStep;
+import org.carrel.web.api.ServiceInfo;
+import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.app.App;
+import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Service;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.ServiceScaling;
+import org.carrel.domain.route.Addresses;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.user.Owner.Role;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Answer.Event;
+import org.carrel.base.http.Feed;
+import org.carrel.config.catalog.AppCatalog;
+import org.carrel.base.audit.Audit;
+import org.carrel.base.audit.Audit.Entry;
+import org.carrel.base.audit.Audit.What;
+import org.carrel.session.ServiceLauncher;
+import org.carrel.session.ServiceLauncher.Step;
+import org.carrel.cluster.view.Views;
+import org.carrel.web.rest.Route.Shape;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Services: where their copies run, and how many there are to be.
+final class ServiceResources {
+    private static final Logger LOG = LoggerFactory.getLogger(ServiceResources.class);
+    private static final String ONE = ApiWords.SERVICES + "/{app}";
+
+    private final ServiceLauncher serviceLauncher;
+    private final Views views;
+    private final AppCatalog appCatalog;
+    private final Audit audit;
+    private final EventStreams eventStreams;
+
+    ServiceResources(
+            ServiceLauncher serviceLauncher,
+            Views views,
+            AppCatalog appCatalog,
+            Audit audit,
+            EventStreams eventStreams) {
+        this.serviceLauncher = serviceLauncher;
+        this.views = views;
+        this.appCatalog = appCatalog;
+        this.audit = audit;
+        this.eventStreams = eventStreams;
+    }
+
+    List<Route> routes() {
+        return List.of(
+                Route.get(ApiWords.SERVICES, "listServices", "List the services and their replicas")
+                        .to(AccessRule.ADMIN)
+                        .answers(
+                                200,
+                                new Shape.ListOf(ServiceInfo.class),
+                                "the response lists the services, in the same order as in the app catalog")
+                        .by(this::list),
+                Route.get(ONE, "getService", "Get a service and its replicas")
+                        .to(AccessRule.ADMIN)
+                        .answers(200, new Shape.Record(ServiceInfo.class), "the service")
+                        .fails(404, "the service does not exist")
+                        .by(apiCall -> ApiCall.json(200, info(service(apiCall)))),
+                Route.post(ONE, "launchService", "Set the number of replicas of a service")
+                        .to(AccessRule.ADMIN)
+                        .takes(LaunchRequest.class)
+                        .answers(
+                                200,
+                                new Shape.Stream(),
+                                "the response is a stream of 'step' events that ends when scaling"
+                                        + " finishes. Scaling continues even if the client disconnects")
+                        .fails(404, "the service does not exist")
+                        .fails(
+                                409,
+                                "this node is already scaling the service, or the number"
+                                        + " of replicas is fixed by the setting `per-node`")
+                        .fails(429, "too many event streams are open")
+                        .by(this::launch));
+    }
+
+    private Answer list(ApiCall apiCall) {
+        return ApiCall.json(
+                200,
+                new Items<>(appCatalog.entries().stream()
+                        .map(AppCatalog.Entry::app)
+                        .filter(app -> app.service().isPresent())
+                        .map(this::info)
+                        .toList()));
+    }
+
+    private Answer launch(ApiCall apiCall) throws IOException {
+        App app = service(apiCall);
+        Integer copies = apiCall.body(LaunchRequest.class).copies();
+        if (copies == null || copies < 0 || copies > ServiceScaling.MOST)
+            throw apiCall.refuse(400, "copies: must be a whole number from 0 to " + ServiceScaling.MOST);
+        int perNode = app.service().map(Service::perNode).orElse(0);
+        if (perNode > 0)
+            throw apiCall.refuse(
+                    409,
+                    "the setting `per-node` requires " + perNode + " replica(s) of " + app.id()
+                            + " on every node. To change the number, edit per-node in the"
+                            + " settings file. To exclude a node, run: carrel meta NODE service." + app.id() + "=off");
+        return eventStreams.open(apiCall, asker -> {
+            Feed<Step> steps = serviceLauncher
+                    .launch(app.id(), copies)
+                    .orElseThrow(() -> apiCall.refuse(
+                            409,
+                            "another launch of the service " + app.id()
+                                    + " is in progress on this node; wait for that launch to finish"));
+            LOG.info("service launch requested app={} copies={} by={}", app.id(), copies, asker.user());
+            audit.note(Entry.of(What.SERVICE_LAUNCH, asker.user(), Entry.OK)
+                    .with("app", app.id())
+                    .with("copies", copies)
+                    .asked(apiCall.head()));
+            return new Events(steps);
+        });
+    }
+
+    private App service(ApiCall apiCall) {
+        String id = apiCall.name("app");
+        return appCatalog.entries().stream()
+                .map(AppCatalog.Entry::app)
+                .filter(app -> app.id().value().equals(id) && app.service().isPresent())
+                .findFirst()
+                .orElseThrow(() -> apiCall.refuse(
+                        404,
+                        "service not found in this node's catalog; see " + ApiWords.SERVICES
+                                + " for the available services"));
+    }
+
+    private ServiceInfo info(App app) {
+        AppId id = app.id();
+        return new ServiceInfo(
+                id.value(),
+                app.title(),
+                Addresses.SERVICES + id + "/",
+                app.service().map(Service::hosts).orElse(List.of()),
+                app.service().filter(Service::anonymous).isPresent(),
+                views.current().sessions().values().stream()
+                        .filter(session -> session.owner().is(Role.SERVICE))
+                        .filter(session ->
+                                session.app().equals(id) && session.state().isLive())
+                        .sorted(Comparator.comparing(
+                                        (Session session) -> session.node().value())
+                                .thenComparing(Session::id))
+                        .map(session -> new CopyInfo(
+                                session.node().value(),
+                                session.id().value(),
+                                session.state().word(),
+                                session.since()))
+                        .toList());
+    }
+
+    /// Steps as events.
+    private record Events(Feed<Step> steps) implements Feed<Event> {
+        @Override
+        public Optional<Event> next(Duration patience) throws InterruptedException {
+            return steps.next(patience)
+                    .map(step -> EventStreams.event(
+                            "step",
+                            new LaunchStep(
+                                    step.what().word(),
+                                    step.node().map(NodeName::value).orElse(null),
+                                    step.text())));
+        }
+
+        @Override
+        public boolean ended() {
+            return steps.ended();
+        }
+
+        @Override
+        public void close() {
+            steps.close();
+        }
+    }
+}

@@ -1,0 +1,208 @@
+package org.carrel.web.rest;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.carrel.web.api.ProgressInfo;
+import org.carrel.web.api.SessionInfo;
+import org.carrel.domain.idle.IdleVerdict;
+import org.carrel.domain.kind.KindId;
+import org.carrel.domain.kind.ProxyRules;
+import org.carrel.domain.app.LogReaders;
+import org.carrel.domain.app.SessionVersion;
+import org.carrel.domain.route.Addresses;
+import org.carrel.domain.session.End;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.SessionState;
+import org.carrel.domain.session.Workload;
+import org.carrel.domain.user.Principal;
+import org.carrel.base.http.Request;
+import org.carrel.base.http.Request.Proof;
+import org.carrel.auth.identity.Accounts;
+import org.carrel.config.catalog.AppCatalog;
+import org.carrel.session.PageErrors;
+import org.carrel.session.Progress;
+import org.carrel.cluster.view.Sample;
+import org.carrel.cluster.view.View;
+import org.jspecify.annotations.Nullable;
+
+/// Folds what a node knows into what the REST interface shows.
+public final class SessionMapper {
+    private final Supplier<Addresses> addresses;
+    private final Function<KindId, ProxyRules> rules;
+    private final PortalAddress local;
+    private final AppCatalog catalogue;
+    private final Accounts accounts;
+    private final PageErrors pageErrors;
+
+    /// To whom sessions are shown.
+    /// @param portal how they reach it
+    record Viewer(Principal who, PortalAddress portal) {}
+
+    /// @param local how the portal is reached, for those who ask through the node's own socket
+    public SessionMapper(
+            Supplier<Addresses> addresses,
+            Function<KindId, ProxyRules> rules,
+            PortalAddress local,
+            AppCatalog catalogue,
+            Accounts accounts,
+            PageErrors pageErrors) {
+        this.accounts = accounts;
+        this.pageErrors = pageErrors;
+        this.catalogue = catalogue;
+        this.addresses = addresses;
+        this.rules = rules;
+        this.local = local;
+    }
+
+    /// how this asker reaches the portal
+    public PortalAddress portalOf(Request request) {
+        if (request.proof() == Proof.LOCAL) return local;
+        return new PortalAddress(request.head().scheme(), request.head().authority());
+    }
+
+    public Viewer viewerOf(ApiCall call) {
+        return new Viewer(call.asker(), portalOf(call.request()));
+    }
+
+    public SessionInfo fold(Session session, View view, Viewer viewer) {
+        PortalAddress portal = viewer.portal();
+        Optional<Instant> silentSince = session.state().isLive() ? view.silentSince(session) : Optional.empty();
+        Optional<Sample> sample =
+                session.state().isLive() && silentSince.isEmpty() ? view.sample(session.id()) : Optional.empty();
+        Optional<IdleVerdict> verdict = isRunning(session) ? sample.map(Sample::verdict) : Optional.empty();
+        return new SessionInfo(
+                session.id().value(),
+                session.app().value(),
+                session.key().name(),
+                session.owner().value(),
+                session.node().value(),
+                session.kind().value(),
+                session.state().word(),
+                addresses
+                        .get()
+                        .addressOf(session.id(), rules.apply(session.kind()), portal.scheme(), portal.authority()),
+                session.since(),
+                orNull(pidOf(session)),
+                orNull(sample.map(Sample::cpuPercent)),
+                orNull(sample.map(Sample::memoryBytes)),
+                orNull(sample.map(Sample::cpuHistory)),
+                orNull(sample.map(Sample::memoryHistory)),
+                orNull(sample.map(Sample::connections)),
+                orNull(sample.map(Sample::lastInput)),
+                orNull(sample.flatMap(Sample::project)),
+                orNull(verdict.map(SessionMapper::word)),
+                orNull(reason(session, verdict)),
+                orNull(verdict.flatMap(SessionMapper::stopsAt)),
+                orNull(verdict.filter(IdleVerdict::stopsAnyway).map(_ -> true)),
+                session.state() instanceof SessionState.Reserved reserved ? (Integer) reserved.ahead() : null,
+                orNull(endOf(session).flatMap(end -> lastLines(end, session, viewer))),
+                orNull(silentSince),
+                orNull(successor(session, view).map(SessionId::value)),
+                session.chosen().isEmpty() ? null : session.chosen().options(),
+                session.gpus().isEmpty() ? null : session.gpus(),
+                session.state() instanceof SessionState.Ended ended ? ended.at() : null,
+                orNull(catalogue.logReaders(session).map(LogReaders::names)),
+                orNull(session.account().flatMap(accounts::realNameOf)),
+                orNull(catalogue.versionOf(session).flatMap(SessionVersion::number)),
+                hasFailed(session) ? Boolean.TRUE : null,
+                orNull(pageErrors
+                        .of(session.id())
+                        .map(error -> new SessionInfo.PageErrorInfo(
+                                error.last(), mayReadLog(session, viewer) ? error.message() : null))));
+    }
+
+    public PageErrors pageErrors() {
+        return pageErrors;
+    }
+
+    /// Whether the session ended with an error, or one of its pages did.
+    boolean hasFailed(Session session) {
+        return endOf(session).filter(End::isFault).isPresent()
+                || pageErrors.of(session.id()).isPresent();
+    }
+
+    ProgressInfo fold(Progress progress, Session session, Viewer viewer) {
+        Optional<End> end = progress.end();
+        return new ProgressInfo(
+                progress.stage().name().toLowerCase(Locale.ROOT),
+                progress.ahead(),
+                progress.stage() == Progress.Stage.FETCHING ? (Integer) progress.percent() : null,
+                orNull(end.map(End::sentence)),
+                orNull(end.flatMap(it -> lastLines(it, session, viewer))));
+    }
+
+    /// The one that its user has now: its machine fell silent, and they began anew elsewhere.
+    private static Optional<SessionId> successor(Session session, View view) {
+        if (!session.state().isLive()
+                || view.session(session.id()).filter(it -> it.state().isLive()).isEmpty()) return Optional.empty();
+        return view.live(session.key()).map(Session::id).filter(id -> !id.equals(session.id()));
+    }
+
+    private static boolean isRunning(Session session) {
+        return session.state() instanceof SessionState.Ready;
+    }
+
+    private static Optional<Long> pidOf(Session session) {
+        Optional<Workload> workload = switch (session.state()) {
+            case SessionState.Starting starting -> starting.workload();
+            case SessionState.Ready ready -> Optional.of(ready.workload());
+            case SessionState.Draining draining -> Optional.of(draining.workload());
+            case SessionState.Reserved _, SessionState.Ended _ -> Optional.empty();
+        };
+        return workload.map(Workload::pid).filter(OptionalLong::isPresent).map(OptionalLong::getAsLong);
+    }
+
+    private static Optional<End> endOf(Session session) {
+        return switch (session.state()) {
+            case SessionState.Ended ended -> Optional.of(ended.end());
+            case SessionState.Draining draining -> Optional.of(draining.because());
+            case SessionState.Reserved _, SessionState.Starting _, SessionState.Ready _ -> Optional.empty();
+        };
+    }
+
+    private static Optional<String> reason(Session session, Optional<IdleVerdict> verdict) {
+        return endOf(session).map(End::sentence).or(() -> verdict.map(IdleVerdict::reason));
+    }
+
+    private static String word(IdleVerdict verdict) {
+        return switch (verdict) {
+            case IdleVerdict.Keep _ -> "keep";
+            case IdleVerdict.Warn _ -> "warn";
+            case IdleVerdict.Stop _ -> "stop";
+        };
+    }
+
+    private static Optional<Instant> stopsAt(IdleVerdict verdict) {
+        return switch (verdict) {
+            case IdleVerdict.Keep keep -> Optional.of(keep.stopsAt()).filter(it -> it.isBefore(Instant.MAX));
+            case IdleVerdict.Warn warn -> Optional.of(warn.stopsAt()).filter(it -> it.isBefore(Instant.MAX));
+            case IdleVerdict.Stop _ -> Optional.empty();
+        };
+    }
+
+    private Optional<List<String>> lastLines(End end, Session session, Viewer viewer) {
+        return Optional.of(lastLines(end)).filter(lines -> !lines.isEmpty() && mayReadLog(session, viewer));
+    }
+
+    private boolean mayReadLog(Session session, Viewer viewer) {
+        return catalogue.logReaders(session).map(it -> it.include(viewer.who())).orElse(true);
+    }
+
+    private static List<String> lastLines(End end) {
+        return switch (end) {
+            case End.Exited exited -> exited.lastLines();
+            case End.Failed failed -> failed.lastLines();
+            case End.Stopped _, End.Idle _, End.Lost _ -> List.of();
+        };
+    }
+
+    private static <T> @Nullable T orNull(Optional<T> value) {
+        return value.orElse(null);
+    }
+}

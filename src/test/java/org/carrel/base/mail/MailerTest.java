@@ -1,0 +1,136 @@
+package org.carrel.base.mail;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import jakarta.mail.Session;
+import jakarta.mail.internet.MimeMessage;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import org.carrel.base.json.Json;
+import org.carrel.domain.user.MailAddress;
+import org.carrel.support.PemFiles;
+import org.carrel.support.SmtpServer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class MailerTest {
+    private static final MailAddress ADA = new MailAddress("ada@lab.example");
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void whatever_names_hold_stays_text() throws Exception {
+        try (SmtpServer server = new SmtpServer(Optional.empty())) {
+            Mailer mailer = Mailer.through(through(server, false, Optional.empty(), Optional.empty()));
+            mailer.send(
+                    new Mail(ADA, "Müller\r\nBcc: eve@lab.example\r\n\r\nx", "Müller\n.\nMAIL FROM:<eve>\r\u0000end"));
+            assertThat(server.commands())
+                    .filteredOn(it -> it.startsWith("RCPT"))
+                    .containsExactly("RCPT TO:<" + ADA + ">");
+            MimeMessage mail = parsed(server.mails().getFirst());
+            assertThat(mail.getSubject()).isEqualTo("Müller Bcc: eve@lab.example x");
+            assertThat(mail.getHeader("Bcc")).isNull();
+            assertThat(mail.getFrom()).extracting(Object::toString).containsExactly("Carrel <carrel@lab.example>");
+            assertThat(mail.getContent().toString().strip())
+                    .isEqualToNormalizingNewlines("Müller\n.\nMAIL FROM:<eve>  end");
+        }
+    }
+
+    @Test
+    void a_server_without_tls_is_told_nothing_where_tls_is_wanted() throws Exception {
+        try (SmtpServer server = new SmtpServer(Optional.empty())) {
+            Mailer mailer = Mailer.through(through(server, true, Optional.empty(), Optional.empty()));
+            assertThatThrownBy(() -> mailer.send(new Mail(ADA, "", "")))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContaining("STARTTLS");
+            assertThat(server.commands()).allMatch(it -> it.matches("EHLO.*|QUIT"));
+        }
+    }
+
+    @Test
+    void a_password_goes_only_to_a_server_whose_certificate_is_vouched_for() throws Exception {
+        PemFiles files = PemFiles.make(directory, "mail");
+        Path password = Files.writeString(directory.resolve("password"), "secret\n");
+        try (SmtpServer server = new SmtpServer(Optional.of(files.serverContext()))) {
+            Mail mail = new Mail(ADA, "", "");
+            Mailer unknown = Mailer.through(through(server, true, Optional.of(password), Optional.empty()));
+            assertThatThrownBy(() -> unknown.send(mail)).hasMessageContaining("certification path");
+            assertThat(server.mails()).isEmpty();
+            assertThat(server.commands()).noneMatch(it -> it.contains("AUTH"));
+            Mailer known =
+                    Mailer.through(through(server, true, Optional.of(password), Optional.of(files.certificate())));
+            known.send(mail);
+            assertThat(server.mails()).hasSize(1);
+            String signedInAs =
+                    Base64.getEncoder().encodeToString("carrel\0carrel\0secret".getBytes(StandardCharsets.UTF_8));
+            assertThat(server.commands()).contains("tls: AUTH PLAIN " + signedInAs);
+        }
+    }
+
+    @Test
+    void with_oauth_the_mail_server_gets_an_access_token_instead_of_the_secret() throws Exception {
+        HttpServer tokens = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        tokens.createContext("/", exchange -> {
+            boolean isRight = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8)
+                    .equals("grant_type=client_credentials&client_id=app&client_secret=a%26b&scope=smtp");
+            exchange.sendResponseHeaders(isRight ? 200 : 401, 0);
+            exchange.getResponseBody()
+                    .write(Json.bytes(
+                            isRight ? Map.of("access_token", "t1") : Map.of("error_description", "wrong secret")));
+            exchange.close();
+        });
+        tokens.start();
+        PemFiles files = PemFiles.make(directory, "mail");
+        Path secret = Files.writeString(directory.resolve("secret"), "old");
+        URI url = URI.create("http://127.0.0.1:" + tokens.getAddress().getPort());
+        try (SmtpServer server = new SmtpServer(Optional.of(files.serverContext()))) {
+            Mailer mailer = Mailer.through(new MailSettings(
+                    URI.create("smtp://localhost:" + server.port()),
+                    true,
+                    ADA,
+                    Optional.of("box"),
+                    Optional.of(secret),
+                    Optional.of(files.certificate()),
+                    Optional.of(new MailSettings.OAuth(url, "app", "smtp"))));
+            assertThatThrownBy(() -> mailer.send(new Mail(ADA, "", ""))).hasMessageContaining("401: wrong secret");
+            Files.writeString(secret, "a&b\n");
+            mailer.send(new Mail(ADA, "", ""));
+            byte[] expected = "user=box\1auth=Bearer t1\1\1".getBytes(StandardCharsets.UTF_8);
+            assertThat(server.commands())
+                    .filteredOn(it -> it.contains("AUTH"))
+                    .containsExactly("tls: AUTH XOAUTH2 " + Base64.getEncoder().encodeToString(expected));
+        } finally {
+            tokens.stop(0);
+        }
+    }
+
+    private static MailSettings through(
+            SmtpServer server, boolean requireTls, Optional<Path> password, Optional<Path> authorities) {
+        return new MailSettings(
+                URI.create("smtp://localhost:" + server.port()),
+                requireTls,
+                new MailAddress("carrel@lab.example"),
+                password.map(it -> "carrel"),
+                password,
+                authorities,
+                Optional.empty());
+    }
+
+    private static MimeMessage parsed(String mail) throws Exception {
+        return new MimeMessage(
+                Session.getInstance(new Properties()), new ByteArrayInputStream(mail.getBytes(StandardCharsets.UTF_8)));
+    }
+}

@@ -1,0 +1,72 @@
+package org.carrel.feature.alerts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpServer;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.carrel.base.json.Json;
+import org.carrel.domain.node.Metadata;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.support.Await;
+import org.carrel.support.FakeAgent;
+import org.carrel.support.Members;
+import org.junit.jupiter.api.Test;
+
+class NotifierTest {
+    private final FakeAgent agent = FakeAgent.withApps();
+    private final List<String> posted = new CopyOnWriteArrayList<>();
+
+    /// The server is busy at first: the message comes all the same.
+    @Test
+    void a_webhook_gets_a_message_that_chats_can_show() throws Exception {
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/hook", exchange -> {
+            posted.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+            exchange.sendResponseHeaders(posted.size() == 1 ? 503 : 204, -1);
+            exchange.close();
+        });
+        server.start();
+        URI hook = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/hook");
+        InstantSource time = () -> FakeAgent.NOW.plus(NodeAlarm.AFTER);
+        agent.sees(Members.node(2, OtherNode.State.UP, 1, Metadata.NONE));
+        try (Notifier notifier = new Notifier(
+                FakeAgent.NODE,
+                agent,
+                List.of(new Webhook(hook, WebhookFormat.of(hook))),
+                time,
+                Duration.ofMillis(10))) {
+            Await.until("it has looked", () -> notifier.looks() > 0);
+            agent.sees(Members.silent(2, FakeAgent.NOW));
+            Await.until("it is told", () -> posted.size() == 2);
+            assertThat(posted.getLast())
+                    .contains("\"text\":\"Carrel: n2 has not responded since 2026-11-22T10:00:00Z.")
+                    .contains("carrel forget n2")
+                    .contains("\"event\":\"node-silent\"");
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    @Test
+    void google_chat_gets_only_the_text_and_teams_gets_a_card() {
+        assertThat(bodyFor("https://chat.googleapis.com/v1/spaces/x")).hasToString("{\"text\":\"down\"}");
+        JsonNode teams = bodyFor("https://x.environment.api.powerplatform.com:443/x");
+        assertThat(teams.at("/attachments/0/content/type").asText()).isEqualTo("AdaptiveCard");
+        assertThat(teams.at("/attachments/0/content/body/0/text").asText()).isEqualTo("down");
+        assertThat(teams.at("/node").asText()).isEqualTo("n2");
+    }
+
+    /// Nothing is sent.
+    private static JsonNode bodyFor(String url) {
+        URI hook = URI.create(url);
+        return Json.tree(new Webhook(hook, WebhookFormat.of(hook)).body(new Notification("down", "node-silent", "n2")));
+    }
+}

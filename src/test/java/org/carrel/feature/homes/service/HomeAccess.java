@@ -1,0 +1,78 @@
+package org.carrel.feature.homes.service;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import org.carrel.feature.homes.model.CopyFate.Ownership;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.StoredCopy;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.UserId;
+import org.carrel.base.http.Feed;
+import org.carrel.auth.identity.Accounts;
+import org.carrel.launch.storage.StoredCopies;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
+import org.carrel.cluster.store.ReplicatedStore;
+
+/// Opens the parts of this package that need neither threads nor files to the state simulator.
+public final class HomeAccess {
+    private static final Views NO_SESSIONS = new Views() {
+        @Override
+        public View current() {
+            return View.EMPTY;
+        }
+
+        @Override
+        public Feed<View> follow() {
+            throw new UnsupportedOperationException("a simulated node has no threads that could follow views");
+        }
+    };
+
+    public final HomeRegistry registry;
+
+    private final StoredCopies copies;
+    private final LocalHomes homes;
+    private final HomeCaretaker caretaker;
+
+    public interface Installation {
+        void run() throws IOException;
+    }
+
+    public HomeAccess(NodeName me, ReplicatedStore store, Accounts accounts, StoredCopies copies, InstantSource clock)
+            throws IOException {
+        this.copies = copies;
+        registry = new HomeRegistry(me, store, accounts);
+        homes = new LocalHomes(registry, key -> Optional.of(key.owner()));
+        caretaker = new HomeCaretaker(
+                new HomeCaretaker.Parts(me, Optional.of(homes), Optional.empty(), accounts, copies, NO_SESSIONS, clock),
+                Duration.ofDays(1));
+    }
+
+    /// Does everything except returning files to another node.
+    public void runCaretaker() throws IOException, InterruptedException {
+        caretaker.look();
+    }
+
+    public void beginSession(UserId user) {
+        homes.began(HomeLab.notebook(user));
+    }
+
+    public void replaceDirectory(Owner user, Installation installation) throws IOException, InterruptedException {
+        homes.replaceDirectory(user, copies, installation::run);
+    }
+
+    public Ownership ownershipOf(StoredCopy copy) {
+        return registry.owners().of(copy.user(), copy.label().account());
+    }
+
+    public boolean owns(Owner user, HomeLabel label) {
+        return registry.owners().owns(user, label);
+    }
+
+    public Optional<UserId> heirOf(StoredCopy held) {
+        return registry.owners().heirOf(held).map(UserId.class::cast);
+    }
+}

@@ -1,0 +1,63 @@
+package org.carrel.feature.pools;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.carrel.base.Troubles.Trouble;
+import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.cluster.trust.ClusterName;
+import org.carrel.config.Configuration;
+import org.carrel.config.Configuration.Loaded;
+import org.carrel.feature.pools.service.PoolSettings;
+import org.carrel.server.KindRegistry;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PoolSideTest {
+    @TempDir
+    private Path temp;
+
+    @Test
+    void only_gateways_with_the_key_for_orders_manage_machines() throws Exception {
+        Path key = temp.resolve("key");
+        ClusterKey.make(key, new ClusterName("lab"), Instant.now());
+        Optional<ClusterKey> gateway = Optional.of(ClusterKey.open(key));
+        Optional<ClusterKey> agent = Optional.of(joinedAsAgent(key));
+        List<PoolSettings> pools = pools();
+        assertThat(PoolSide.managed(pools, Optional.empty(), () -> false)).isEqualTo(pools);
+        assertThat(PoolSide.managed(pools, gateway, () -> true)).isEqualTo(pools);
+        assertThat(PoolSide.managed(pools, gateway, () -> false)).isEmpty();
+        assertThat(PoolSide.managed(pools, agent, () -> true)).isEmpty();
+        assertThat(PoolSide.troubles(pools, pools)).isEmpty();
+        assertThat(PoolSide.troubles(pools, List.of()))
+                .extracting(Trouble::what)
+                .contains("this node cannot manage the pool warm because the node does not have the gateway role");
+    }
+
+    /// As `carrel join` leaves it after `carrel invite --roles agent`.
+    private static ClusterKey joinedAsAgent(Path key) throws Exception {
+        Files.delete(key.resolve("ca.key"));
+        Files.move(key.resolve("secret"), key.resolve("callsigns"));
+        Files.createFile(
+                key.resolve("issuers"),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        return ClusterKey.open(key);
+    }
+
+    private List<PoolSettings> pools() throws Exception {
+        Path file = Files.writeString(
+                temp.resolve("carrel.yaml"),
+                "pools:\n  cold: {image: ami-1, type: t3.large}\n  warm: {image: ami-1, type: t3.large, agent: 8786}\n");
+        return switch (Configuration.here(Optional.of(file), Map.of(), new KindRegistry(false).traits())
+                .load()) {
+            case Loaded.Usable(var settings, var _) -> settings.pools();
+            case Loaded.Unusable(var report) -> throw new AssertionError(report.pretty());
+        };
+    }
+}

@@ -1,0 +1,115 @@
+package org.carrel.feature.publishing.build;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.carrel.domain.app.App;
+import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Audience;
+import org.carrel.domain.app.FrameworkHints;
+import org.carrel.domain.idle.IdlePolicy;
+import org.carrel.domain.kind.KindId;
+import org.carrel.domain.machine.Resources;
+import org.carrel.config.catalog.FrameworkLauncher;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DirectoryLauncherTest {
+    @TempDir
+    Path opt;
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void the_python_that_has_the_framework_and_the_imports_is_chosen() throws Exception {
+        python("3.13.1", "pandas");
+        python("3.12.1", "streamlit");
+        python("3.11.1", "streamlit", "pandas");
+        Files.writeString(directory.resolve("app.py"), "import streamlit\nimport pandas\n");
+        assertThat(ready(app()).environment().get("PATH")).startsWith(opt + "/python/3.11.1/bin:");
+        assertThat(ready(app()).command()).startsWith("python3", "/session/serve.py", "streamlit");
+        Files.writeString(directory.resolve("pyproject.toml"), "requires-python = \">=3.12\"\n");
+        assertThat(ready(app()).environment().get("PATH")).startsWith(opt + "/python/3.12.1/bin:");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3.10.0, 3.11.17", "3.11.2, 3.11.17", "3.12.0, 3.12.1"})
+    void for_a_published_app_the_minor_version_counts_more_than_packages(String madeWith, String chosen)
+            throws Exception {
+        python("3.11.2");
+        python("3.11.17", "Werkzeug");
+        python("3.12.1");
+        ClientManifest manifest =
+                ClientManifest.read("{\"metadata\": {\"appmode\": \"python-api\", \"entrypoint\": \"app\"}}"
+                        .getBytes(StandardCharsets.UTF_8));
+        var preference = PythonPreference.of(Tool.PYTHON, manifest, new BundleFiles(directory));
+        assertThat(new MachineTools(List.of(), opt)
+                        .choose(Tool.PYTHON, VersionWish.of(madeWith, ""), preference)
+                        .version())
+                .hasToString(chosen);
+    }
+
+    @Test
+    void the_apps_virtual_environment_is_used_but_not_run_by_carrel() throws Exception {
+        Files.writeString(directory.resolve("app.py"), "import dash");
+        program(directory.resolve(".venv"), "touch " + opt + "/ran");
+        assertThat(ready(app()).environment().get("PATH")).startsWith(directory + "/.venv/bin:");
+        assertThat(opt.resolve("ran")).doesNotExist();
+    }
+
+    @Test
+    void each_refusal_names_the_setting_that_resolves_it() throws Exception {
+        python("3.12.1", "dash");
+        for (String file : List.of("a.py", "b.py")) Files.writeString(directory.resolve(file), "import dash");
+        assertThat(prepare(app())).asString().contains("a.py or b.py. Choose one with the setting `entrypoint`");
+        App chosen = app().with(new FrameworkHints(Optional.empty(), Optional.of("b.py")).addedTo(Map.of()));
+        assertThat(ready(chosen).environment()).containsEntry("CARREL_ENTRY", "b");
+        assertThat(prepare(chosen.launched(chosen.launching().withSeats(2))))
+                .asString()
+                .contains("`seats`");
+    }
+
+    private void python(String version, String... packages) throws IOException {
+        Path prefix = opt.resolve("python/" + version);
+        program(prefix, "echo " + version + "; echo " + prefix);
+        for (String name : packages) Files.createDirectory(prefix.resolve(name + "-1.dist-info"));
+    }
+
+    private static void program(Path prefix, String code) throws IOException {
+        Path file = Files.createDirectories(prefix.resolve("bin")).resolve("python3");
+        assertThat(Files.writeString(file, "#!/bin/sh\n" + code + "\n").toFile().setExecutable(true))
+                .isTrue();
+    }
+
+    private App app() {
+        return new App(
+                new AppId("a"),
+                new KindId("web"),
+                "A",
+                "",
+                Optional.of(directory.toString()),
+                List.of(),
+                Map.of(),
+                new Resources(50, 1 << 30),
+                Audience.EVERYBODY,
+                IdlePolicy.DEFAULT,
+                App.DEFAULT_START_TIMEOUT);
+    }
+
+    private FrameworkLauncher.Result prepare(App app) {
+        return new DirectoryLauncher(new MachineTools(List.of(), opt)).prepare(app, directory, Path.of("/session"));
+    }
+
+    private FrameworkLauncher.Ready ready(App app) {
+        return (FrameworkLauncher.Ready) prepare(app);
+    }
+}

@@ -1,0 +1,39 @@
+package org.carrel.feature.publishing.connect;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.regex.Pattern;
+import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.user.Principal;
+import org.carrel.auth.identity.SignedTokens.Claim;
+import org.carrel.support.AccessMatrix;
+import org.carrel.support.FakePublishing;
+import org.carrel.support.TestClock;
+import org.carrel.support.TestRequest;
+import org.junit.jupiter.api.Test;
+
+/// Every call of the Posit Connect API, with every kind of credential and every combination of scopes.
+class ConnectAccessTest {
+    private static final Pattern DENIAL = Pattern.compile("^401 |does not have the `publish` scope");
+
+    @Test
+    void every_call_requires_a_token_with_the_publish_scope() throws Exception {
+        FakePublishing publishing = new FakePublishing() {
+            @Override
+            public Task await(Principal who, String deployment, int first, Duration wait) {
+                return watch(who, deploy(null, GUID, OptionalInt.empty(), false).id(), first, wait);
+            }
+        };
+        ConnectFace face = new ConnectFace(publishing, _ -> new Claim.Unknown(), new TestClock());
+        for (Map.Entry<String, Pattern> call : face.calls()) {
+            TestRequest request = TestRequest.of(call.getKey(), example(call.getValue()));
+            AccessMatrix.check(face, request, AccessRule.PUBLISH_TOKEN, DENIAL.asPredicate());
+        }
+    }
+
+    /// A path that matches the pattern, with "1" for each parameter and the first of any alternatives.
+    private static String example(Pattern path) {
+        return path.pattern().replace("([^/]+)", "1").replace("/?", "").replaceAll("\\(\\?:([^|]+)[^)]*\\)", "$1");
+    }
+}

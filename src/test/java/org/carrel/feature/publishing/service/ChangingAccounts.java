@@ -1,0 +1,42 @@
+package org.carrel.feature.publishing.service;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.UserId;
+import org.carrel.auth.identity.Accounts;
+
+/// Accounts that a test can remove. The name passes to a newcomer at once.
+public final class ChangingAccounts implements Accounts {
+    private final Map<UserId, Integer> generations = new ConcurrentHashMap<>();
+
+    public void replaceByNewcomer(String name) {
+        generations.merge(new UserId(name), 1, Integer::sum);
+    }
+
+    @Override
+    public AccountId idOf(UserId name) {
+        return AccountId.derived(name, generations.getOrDefault(name, 0));
+    }
+
+    @Override
+    public Optional<UserId> nameOf(AccountId account) {
+        return Optional.of(account.firstName()).filter(_ -> !isRemoved(account));
+    }
+
+    @Override
+    public boolean isRemoved(AccountId account) {
+        return !idOf(account.firstName()).equals(account);
+    }
+
+    @Override
+    public long version() {
+        return generations.values().stream().mapToInt(Integer::intValue).sum();
+    }
+
+    @Override
+    public void onChange(Runnable listener) {
+        throw new UnsupportedOperationException("published apps follow the version");
+    }
+}

@@ -1,0 +1,181 @@
+package org.carrel.feature.users;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.carrel.auth.Authenticator;
+import org.carrel.cli.CarrelCommand;
+import org.carrel.cli.CommandEnvironment;
+import org.carrel.domain.user.RegisteredUser;
+import org.carrel.domain.user.Scope;
+import org.carrel.domain.user.UserId;
+import org.carrel.support.FakeAgent;
+import org.carrel.web.rest.ApiServer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `carrel user`, as an administrator types it, against the real API over real HTTP.
+class UserCommandTest {
+    @TempDir
+    Path home = Path.of("/");
+
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+    private final ApiServer server;
+    private final Deque<String> secrets = new ArrayDeque<>();
+    private Optional<String> answer = Optional.empty();
+    private String user = "admin";
+
+    UserCommandTest() throws IOException {
+        server = new ApiServer();
+    }
+
+    @AfterEach
+    void stop() {
+        server.close();
+    }
+
+    private int run(String... words) {
+        out.reset();
+        err.reset();
+        secrets.addFirst("pw-" + user);
+        Scope scope = user.equals("admin") ? Scope.ADMIN : Scope.USE;
+        String token = server.house
+                .make(new UserId(user), Set.of(scope), Duration.ofDays(1))
+                .token();
+        CommandEnvironment environment = new CommandEnvironment(
+                new PrintStream(out, true, StandardCharsets.UTF_8),
+                new PrintStream(err, true, StandardCharsets.UTF_8),
+                Map.of("CARREL_URL", server.url(), "CARREL_TOKEN", token),
+                home,
+                answer.isPresent(),
+                InstantSource.fixed(FakeAgent.NOW),
+                List::of,
+                _ -> answer,
+                _ -> Optional.ofNullable(secrets.pollFirst()));
+        String[] all = new String[words.length + 1];
+        all[0] = "user";
+        System.arraycopy(words, 0, all, 1, words.length);
+        int exit = CarrelCommand.execute(environment, Map.of(), all);
+        secrets.clear();
+        return exit;
+    }
+
+    private Optional<RegisteredUser> known(String name) {
+        return server.house.registered.users.desk().user(new UserId(name));
+    }
+
+    @Test
+    void users_are_added_listed_regrouped_and_removed() {
+        assertThat(run("add", "ben", "--group", "stats,lab")).as(err.toString()).isZero();
+        assertThat(out.toString()).startsWith("https://r.lab.example/invitation?code=");
+        assertThat(run("list")).isZero();
+        assertThat(out.toString())
+                .containsPattern("ben +invited +register +lab,stats")
+                .contains("chef");
+        assertThat(run("groups", "ben", "--add", "new", "--remove", "lab")).isZero();
+        assertThat(out.toString()).isEqualTo("new,stats\n");
+        assertThat(run("sign-out", "ben")).as(err.toString()).isZero();
+        assertThat(server.house.registered.signedOut).containsExactly(new UserId("ben"));
+        assertThat(run("disable", "ben")).isZero();
+        assertThat(known("ben").orElseThrow().isActive()).isFalse();
+        assertThat(run("enable", "ben")).isZero();
+        assertThat(run("invite", "ben")).isZero();
+        assertThat(run("remove", "ben")).as("a script must say --yes").isEqualTo(1);
+        answer = Optional.of("n");
+        assertThat(run("remove", "ben")).isEqualTo(1);
+        assertThat(known("ben")).isPresent();
+        answer = Optional.of("y");
+        assertThat(run("remove", "ben")).isZero();
+        assertThat(known("ben")).isEmpty();
+        assertThat(run("remove", "ben", "--yes")).isEqualTo(4);
+    }
+
+    @Test
+    void only_a_removed_user_s_belongings_can_be_handed_over_and_only_once() {
+        assertThat(run("add", "ben")).isZero();
+        assertThat(run("hand-over", "ben", "ada")).isNotZero();
+        assertThat(run("remove", "ben", "--yes")).isZero();
+        assertThat(run("hand-over", "ben", "nobody-here")).isNotZero();
+        assertThat(run("hand-over", "ben", "ada")).isZero();
+        assertThat(run("hand-over", "ben", "ada")).isNotZero();
+    }
+
+    @Test
+    void a_class_list_is_shown_first_and_taken_over_then() throws Exception {
+        Path list = home.resolve("class.csv");
+        Files.write(list, "Name;E-Mail\n=Müller;ben@uni.example\n;x\n".getBytes("windows-1252"));
+        assertThat(run("import", list.toString())).isEqualTo(1);
+        assertThat(err.toString()).contains("Windows-1252", "New users: 1", "skipped: 1", "--yes");
+        assertThat(known("ben")).isEmpty();
+        assertThat(run("import", list.toString(), "--yes", "--csv", "--group", "stats"))
+                .as(err.toString())
+                .isZero();
+        assertThat(out.toString()).startsWith("user,name,link,email,expires\nben,'=Müller,http");
+        assertThat(known("ben").orElseThrow().groups()).containsExactly("stats");
+        assertThat(run("import", list.toString())).isZero();
+        assertThat(err.toString()).contains("There are no changes to import.");
+        assertThat(run("import", list.toString(), "--yes")).isZero();
+        assertThat(out.toString()).as("a repeated import prints the link again").startsWith("ben  http");
+    }
+
+    @Test
+    void a_student_number_is_a_user_name_and_no_part_of_a_name_is_a_formula() throws Exception {
+        Path list = Files.writeString(home.resolve("class.csv"), "Login,Name,Grade\n770001,Jo;=2*3; @x,A\n");
+        assertThat(run("import", list.toString(), "--yes", "--mail")).isZero();
+        assertThat(err.toString())
+                .contains(
+                        "\"Login\" as user name, \"Name\" as name. Ignored or empty: \"Grade\"",
+                        "could not be emailed: 1 (_770001)");
+        assertThat(run("groups", "770001", "--add", "lab")).as(err.toString()).isZero();
+        assertThat(run("links", "--group", "lab", "--csv")).as(err.toString()).isZero();
+        assertThat(out.toString()).contains("_770001,\"Jo;'=2*3; '@x\",http");
+        assertThat(new Authenticator.Credentials("770001", "").user()).contains(new UserId("_770001"));
+    }
+
+    @Test
+    void passwords_are_changed_by_their_owner_and_by_an_administrator() {
+        secrets.add("a desk by the window");
+        assertThat(run("password", "ada")).as(err.toString()).isZero();
+        user = "ada";
+        secrets.add("a desk in the corner");
+        assertThat(run("password")).as(err.toString()).isZero();
+        secrets.add("short");
+        assertThat(run("password")).isEqualTo(2);
+        assertThat(err.toString()).contains("too short");
+        secrets.add("whatever it is, no");
+        assertThat(run("password", "chef")).as("an administrator's business").isEqualTo(3);
+    }
+
+    @Test
+    void a_class_is_invited_by_one_link() {
+        assertThat(run("invite", "--group", "stats", "--places", "30", "--expires", "14d"))
+                .as(err.toString())
+                .isZero();
+        assertThat(out.toString()).contains("/invitation?code=");
+        String code = out.toString().strip().replaceFirst("(?s).*code=", "");
+        UserInvitations invitations = server.house.registered.users.invitations();
+        assertThat(invitations.find(code)).isInstanceOf(UserInvitations.Found.Open.class);
+        assertThat(run("invite", "--group", "stats", "--end"))
+                .as(err.toString())
+                .isZero();
+        assertThat(invitations.find(code)).isInstanceOf(UserInvitations.Found.Over.class);
+        assertThat(run("invite", "--end")).isEqualTo(2);
+        assertThat(run("invite")).isEqualTo(2);
+        assertThat(run("invite", "--group", "admin", "--places", "3")).isEqualTo(2);
+    }
+}

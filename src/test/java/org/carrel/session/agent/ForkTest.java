@@ -1,0 +1,374 @@
+package org.carrel.session.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.carrel.domain.app.StartMode;
+import org.carrel.domain.machine.Capacity;
+import org.carrel.domain.machine.Endpoint;
+import org.carrel.domain.machine.Resources;
+import org.carrel.domain.session.End;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.SessionState.Ended;
+import org.carrel.domain.session.SessionState.Ready;
+import org.carrel.domain.user.Owner.Role;
+import org.carrel.base.http.Feed;
+import org.carrel.session.kind.CutPage;
+import org.carrel.session.kind.ShinyDriver;
+import org.carrel.cluster.view.View;
+import org.carrel.support.Await;
+import org.carrel.support.Needs;
+import org.carrel.support.Needs.Thing;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Shiny sessions forked from a warm parent, with the parts there really are.
+@Needs(Thing.R)
+@Tag("real")
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+class ForkTest {
+    private static final Duration PATIENT = Duration.ofMinutes(2);
+
+    private Path root;
+    private Path app;
+    private RealBench bench;
+
+    @BeforeEach
+    void set(@TempDir Path directory) throws IOException {
+        root = directory;
+        app = Files.createDirectory(root.resolve("desk"));
+        bench = new RealBench(root.resolve("state"));
+        bench.memoryBytes = 1L << 30;
+        bench.capacity = new Capacity(new Resources(100_000, 64L << 30), 100, 2);
+    }
+
+    @AfterEach
+    void away() throws IOException {
+        bench.close();
+    }
+
+    private void write(String loaded) throws IOException {
+        Files.writeString(app.resolve("app.R"), """
+                library(shiny)
+                %s
+                shinyApp(function(req) fluidPage(paste0("pid:", Sys.getpid(), " seed:", runif(1), " loaded:", loaded, ";")),
+                  function(input, output) {})
+                """.formatted(loaded));
+    }
+
+    private RealBench forked() throws IOException {
+        return bench.app("desk", new ShinyDriver(false), Optional.of(app), PATIENT)
+                .starting("desk", StartMode.FORK);
+    }
+
+    private static boolean isReadyParent(Session session) {
+        return session.owner().is(Role.ITSELF) && session.state() instanceof Ready;
+    }
+
+    private static Session parent(Agent agent) throws InterruptedException {
+        return await(agent, view -> view.sessions().values().stream().anyMatch(ForkTest::isReadyParent))
+                .sessions()
+                .values()
+                .stream()
+                .filter(ForkTest::isReadyParent)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private SessionId parentOfAnotherAgent() throws Exception {
+        try (Agent agent = forked().open()) {
+            return parent(agent).id();
+        }
+    }
+
+    /// As long as an app may take: machines that test are busy.
+    private static View await(Agent agent, Predicate<View> holds) throws InterruptedException {
+        long deadline = System.nanoTime() + PATIENT.toNanos();
+        try (Feed<View> views = agent.follow()) {
+            while (System.nanoTime() < deadline) {
+                Optional<View> view = views.next(Duration.ofSeconds(1));
+                if (view.isPresent() && holds.test(view.get())) return view.get();
+            }
+        }
+        throw new AssertionError("never came: " + agent.current().sessions());
+    }
+
+    private static Session await(Agent agent, SessionId id, String word) throws InterruptedException {
+        Predicate<Session> there = session -> session.state().word().equals(word);
+        return await(agent, view -> view.session(id).filter(there).isPresent())
+                .session(id)
+                .orElseThrow();
+    }
+
+    private Session ready(Agent agent, String owner) throws Exception {
+        return await(agent, bench.granted(agent, owner, "desk").id(), "ready");
+    }
+
+    private static String word(String page, String name) {
+        int at = page.indexOf(name + ":") + name.length() + 1;
+        int end = at;
+        while (" ;<".indexOf(page.charAt(end)) < 0) end++;
+        return page.substring(at, end);
+    }
+
+    private static String page(Session session) throws IOException {
+        Endpoint.Unix endpoint = (Endpoint.Unix) RealBench.endpoint(session);
+        try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(endpoint.path()))) {
+            channel.write(StandardCharsets.US_ASCII.encode("GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n"));
+            return new String(Channels.newInputStream(channel).readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Test
+    void sessions_share_what_was_loaded_once_and_nothing_else() throws Exception {
+        write("loaded <- Sys.getpid()");
+        try (Agent agent = forked().open()) {
+            Session parent = parent(agent);
+            Session one = ready(agent, "ada");
+            Session other = ready(agent, "ben");
+            String first = page(one);
+            String second = page(other);
+            assertThat(word(first, "loaded")).isEqualTo(word(second, "loaded"));
+            assertThat(word(first, "pid")).isNotEqualTo(word(second, "pid")).isNotEqualTo(word(first, "loaded"));
+            assertThat(word(first, "seed")).isNotEqualTo(word(second, "seed"));
+            assertThat(agent.log(one.id(), 100)).anyMatch(line -> line.contains("Listening on"));
+
+            // the end of one is the end of nobody else
+            long pid = Long.parseLong(word(first, "pid"));
+            ProcessHandle.of(pid).orElseThrow().destroyForcibly();
+            End end = ((Ended) await(agent, one.id(), "ended").state()).end();
+            assertThat(end).isInstanceOf(End.Exited.class);
+            assertThat(word(page(other), "pid")).isEqualTo(word(second, "pid"));
+            agent.stop(parent.id(), new End.Stopped("a test"));
+            await(agent, parent.id(), "ended");
+            assertThat(word(page(other), "pid")).isEqualTo(word(second, "pid"));
+            agent.stop(other.id(), new End.Stopped("ben"));
+            await(agent, other.id(), "ended");
+            Await.until(
+                    "its R's end",
+                    PATIENT,
+                    () -> ProcessHandle.of(Long.parseLong(word(second, "pid"))).isEmpty());
+        }
+    }
+
+    @Test
+    void pages_of_forked_sessions_go_on_after_a_cut() throws Exception {
+        app = CutPage.APP.toAbsolutePath();
+        try (Agent agent = forked().open()) {
+            parent(agent);
+            for (String owner : List.of("ada", "ben")) {
+                Session session = ready(agent, owner);
+                assertThat(agent.log(session.id(), 100)).noneMatch(line -> line.contains("not forked"));
+                CutPage.goesOn(Path.of(((Endpoint.Unix) RealBench.endpoint(session)).path()));
+            }
+        }
+    }
+
+    @Test
+    void warm_sessions_are_forked_also_when_the_app_has_changed() throws Exception {
+        write("loaded <- 0");
+        try (Agent agent = bench.app("desk", new ShinyDriver(false), Optional.of(app), PATIENT)
+                .warm("desk", 1)
+                .starting("desk", StartMode.FORK)
+                .open()) {
+            agent.keepWarm(_ -> OptionalInt.of(1));
+            Optional<SessionId> before = Optional.empty();
+            for (int version = 1; version <= 4; version++) {
+                write("loaded <- " + version);
+                SessionId warm = warm(agent, before);
+                assertThat(agent.log(warm, 100)).isNotEmpty().noneMatch(line -> line.contains("not forked"));
+                before = Optional.of(warm);
+            }
+        }
+    }
+
+    /// @param but which one it isn't to be
+    private static SessionId warm(Agent agent, Optional<SessionId> but) throws InterruptedException {
+        Predicate<Session> isIt =
+                one -> one.owner().is(Role.WARM) && one.state() instanceof Ready && !but.equals(Optional.of(one.id()));
+        return await(agent, view -> view.sessions().values().stream().anyMatch(isIt)).sessions().values().stream()
+                .filter(isIt)
+                .findFirst()
+                .orElseThrow()
+                .id();
+    }
+
+    @Test
+    void an_app_that_opens_a_socket_while_it_is_loaded_starts_the_ordinary_way_and_says_why() throws Exception {
+        write("loaded <- 1; listener <- serverSocket(0L + sample(20000:30000, 1))");
+        try (Agent agent = forked().open()) {
+            Await.until("it is told", PATIENT, () -> !agent.troubles().present().isEmpty());
+            assertThat(agent.troubles().present().getFirst().what())
+                    .contains("desk start without forking", "open after loading: a connection");
+            Session session = ready(agent, "ada");
+            assertThat(agent.log(session.id(), 100))
+                    .anyMatch(line -> line.startsWith(
+                            "carrel: this session was not forked because the app left files or connections open"));
+        }
+    }
+
+    @Test
+    void a_parent_is_adopted_and_replaced_when_the_app_changes() throws Exception {
+        write("loaded <- 'old'");
+        SessionId before = parentOfAnotherAgent();
+        try (Agent agent = forked().open()) {
+            assertThat(parent(agent).id()).isEqualTo(before);
+            Session eve = ready(agent, "eve");
+            write("loaded <- 'brand-new'");
+            // at once, whether or not there is a parent for it
+            Session ada = ready(agent, "ada");
+            assertThat(word(page(ada), "loaded")).isEqualTo("brand-new");
+            await(
+                    agent,
+                    view -> view.sessions().values().stream()
+                            .anyMatch(one -> isReadyParent(one) && !one.id().equals(before)));
+            Session ben = ready(agent, "ben");
+            assertThat(word(page(ben), "loaded")).isEqualTo("brand-new");
+            assertThat(agent.log(ben.id(), 100)).noneMatch(line -> line.contains("not forked"));
+            // the old one goes when nobody lives who may have come from it
+            assertThat(agent.current().session(before).orElseThrow().state().isLive())
+                    .isTrue();
+            for (Session session : List.of(eve, ada, ben)) agent.stop(session.id(), new End.Stopped("a test"));
+            await(agent, before, "ended");
+        }
+    }
+
+    @Test
+    void a_parent_older_than_a_day_is_replaced() throws Exception {
+        write("loaded <- 0");
+        try (Agent agent = forked().open()) {
+            SessionId old = parent(agent).id();
+            bench.pushed.set(ParentKeeper.MOST_AGE.plusMinutes(1));
+            await(
+                    agent,
+                    view -> view.sessions().values().stream()
+                            .anyMatch(one -> isReadyParent(one) && !one.id().equals(old)));
+            await(agent, old, "ended");
+        }
+    }
+
+    @Test
+    @Needs(Thing.ROOT)
+    void where_users_are_kept_apart_sessions_run_as_the_apps_own_user_and_each_in_its_group() throws Exception {
+        write("loaded <- Sys.getpid()");
+        Files.setAttribute(root, "unix:mode", 0711);
+        bench.close();
+        bench = RealBench.keepingUsersApart(root.resolve("apart"));
+        bench.memoryBytes = 1L << 30;
+        try (Agent agent = bench.app("desk", new ShinyDriver(true), Optional.of(app), PATIENT)
+                .starting("desk", StartMode.FORK)
+                .open()) {
+            Session parent = parent(agent);
+            for (String owner : List.of("ada", "ben")) {
+                Session session = ready(agent, owner);
+                String page = page(session);
+                String pid = word(page, "pid");
+                assertThat(pid).as("forked").isNotEqualTo(word(page, "loaded"));
+                assertThat(bench.uids())
+                        .contains(Role.ITSELF.of("desk") + " " + Files.getAttribute(Path.of("/proc", pid), "unix:uid"));
+                // where there are groups that can be written; it moves into its own when it has answered
+                if (groups(word(page, "loaded")).contains(parent.id().value()))
+                    Await.until(
+                            "it has left its parent's group for its own",
+                            () -> groups(pid).contains(session.id().value())
+                                    && !groups(pid).contains(parent.id().value()));
+            }
+        }
+    }
+
+    private static String groups(String pid) throws IOException {
+        return Files.readString(Path.of("/proc", pid, "cgroup"));
+    }
+
+    /// The long form: `-Dcarrel.sessions=30`. Figures of both ways stand in one run, begun in turn.
+    @Test
+    void a_forked_session_is_ready_sooner_and_smaller() throws Exception {
+        int sessions = Integer.getInteger("carrel.sessions", 3);
+        for (int megabytes : List.of(0, 160)) {
+            write("loaded <- 1; data <- runif(" + megabytes * 131_072 + ")");
+            Figures forked = new Figures();
+            Figures ordinary = new Figures();
+            bench.app("plain", new ShinyDriver(false), Optional.of(app), PATIENT);
+            try (Agent agent = forked().open()) {
+                Session parent = parent(agent);
+                for (int i = 0; i < sessions; i++) {
+                    ordinary.take(agent, bench, "plain", "u" + i);
+                    forked.take(agent, bench, "desk", "u" + i);
+                }
+                ordinary.weigh(bench);
+                forked.weigh(bench);
+                System.out.printf(
+                        "%d MB of data, %d sessions each: ready %.0f ms by fork, %.0f ms ordinary (%.2f); PSS %.0f MB, %.0f MB (%.2f);"
+                                + " parent %.0f MB%n",
+                        megabytes,
+                        sessions,
+                        forked.readyMs(),
+                        ordinary.readyMs(),
+                        forked.readyMs() / ordinary.readyMs(),
+                        forked.pssMb(),
+                        ordinary.pssMb(),
+                        forked.pssMb() / ordinary.pssMb(),
+                        Figures.pss(bench, parent));
+                if (sessions < 30) assertThat(forked.pssMb() / ordinary.pssMb()).isLessThan(megabytes > 0 ? 0.5 : 0.9);
+                else {
+                    assertThat(forked.readyMs() / ordinary.readyMs()).isLessThanOrEqualTo(0.25);
+                    assertThat(forked.pssMb() / ordinary.pssMb()).isLessThanOrEqualTo(megabytes > 0 ? 0.2 : 0.6);
+                }
+                agent.stopAll(new End.Stopped("a test"), Duration.ofSeconds(60));
+            }
+        }
+    }
+
+    private static final class Figures {
+        private final List<Double> ready = new ArrayList<>();
+        private final List<Session> sessions = new ArrayList<>();
+        private final List<Double> pss = new ArrayList<>();
+
+        void take(Agent agent, RealBench bench, String app, String owner) throws Exception {
+            long began = System.nanoTime();
+            sessions.add(await(agent, bench.granted(agent, owner, app).id(), "ready"));
+            ready.add((System.nanoTime() - began) / 1e6);
+        }
+
+        void weigh(RealBench bench) throws IOException {
+            for (Session session : sessions) pss.add(pss(bench, session));
+        }
+
+        static double pss(RealBench bench, Session session) throws IOException {
+            return bench.launcher
+                            .usage(((Ready) session.state()).workload().handle())
+                            .pssBytes()
+                    / 1e6;
+        }
+
+        double readyMs() {
+            return median(ready);
+        }
+
+        double pssMb() {
+            return median(pss);
+        }
+
+        private static double median(List<Double> all) {
+            return all.stream().sorted().toList().get(all.size() / 2);
+        }
+    }
+}

@@ -1,0 +1,203 @@
+package org.carrel.session.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import org.carrel.domain.app.App;
+import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Audience;
+import org.carrel.domain.app.SharingRules;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.sharing.Participant;
+import org.carrel.domain.sharing.ShareRole;
+import org.carrel.domain.sharing.SharingChange;
+import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.Scope;
+import org.carrel.domain.user.UserId;
+import org.carrel.base.http.Header;
+import org.carrel.session.access.AccessRequest;
+import org.carrel.session.access.Admission.Verdict;
+import org.carrel.config.catalog.AppCatalog;
+import org.carrel.session.access.Lease;
+import org.carrel.session.sharing.SharingAnswer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SessionSharingTest {
+    private static final UserId ADA = new UserId("ada");
+    private static final UserId BEN = new UserId("ben");
+    private static final String CODE = "c".repeat(64);
+
+    private AgentBench bench;
+
+    @BeforeEach
+    void set(@TempDir Path root) throws IOException {
+        bench = new AgentBench(root);
+        bench.app("desk", "answers");
+    }
+
+    @AfterEach
+    void away() throws IOException {
+        bench.close();
+    }
+
+    @Test
+    void a_participant_is_let_in_and_the_app_is_told_their_role() throws Exception {
+        try (Agent agent = bench.open()) {
+            Session session = invited(agent, ShareRole.VIEW);
+            assertThat(request(agent, session, ADA))
+                    .isInstanceOfSatisfying(
+                            Verdict.Open.class,
+                            open -> assertThat(open.inject())
+                                    .extracting(Header::name)
+                                    .doesNotContain("X-Carrel-Role"));
+            assertThat(request(agent, session, BEN))
+                    .isInstanceOfSatisfying(
+                            Verdict.Open.class,
+                            open -> assertThat(open.inject()).contains(new Header("X-Carrel-Role", "view")));
+        }
+    }
+
+    @Test
+    void who_is_sent_away_holds_nothing_any_more_and_no_restart_changes_that() throws Exception {
+        Session session;
+        try (Agent agent = bench.open()) {
+            session = invited(agent, ShareRole.WORK);
+            Lease lease = ((Verdict.Open) request(agent, session, BEN)).lease();
+            assertThat(lease.stillAllowed()).isTrue();
+            done(agent, session, ADA, new SharingChange.Dismiss(BEN));
+            assertThat(lease.stillAllowed()).isFalse();
+        }
+        try (Agent agent = bench.open()) {
+            assertThat(request(agent, session, BEN)).isInstanceOf(Verdict.Absent.class);
+            assertThat(request(agent, session, ADA)).isInstanceOf(Verdict.Open.class);
+        }
+    }
+
+    @Test
+    void a_participant_stays_one_over_a_restart_but_not_by_a_damaged_file() throws Exception {
+        Session session;
+        try (Agent agent = bench.open()) {
+            session = invited(agent, ShareRole.WORK);
+        }
+        Path file;
+        try (Agent agent = bench.open()) {
+            assertThat(request(agent, session, BEN)).isInstanceOf(Verdict.Open.class);
+            file = bench.state.resolve("journal/" + session.id() + "/sharing");
+            assertThat(file).isNotEmptyFile();
+        }
+        Files.writeString(file, "{\"participants\":[{\"user\":\"ben\"}]}");
+        try (Agent agent = bench.open()) {
+            assertThat(request(agent, session, BEN)).isInstanceOf(Verdict.Absent.class);
+        }
+    }
+
+    @Test
+    void another_role_ends_what_was_open_by_the_old_one() throws Exception {
+        try (Agent agent = bench.open()) {
+            Session session = invited(agent, ShareRole.WORK);
+            Lease lease = ((Verdict.Open) request(agent, session, BEN)).lease();
+            done(agent, session, ADA, new SharingChange.EndAll());
+            done(agent, session, ADA, offer(ShareRole.VIEW));
+            done(agent, session, BEN, new SharingChange.Join(CODE));
+            assertThat(lease.stillAllowed()).isFalse();
+        }
+    }
+
+    @Test
+    void the_owner_sees_who_has_a_page_open() throws Exception {
+        try (Agent agent = bench.open()) {
+            Session session = invited(agent, ShareRole.WORK);
+            Lease lease = ((Verdict.Open) request(agent, session, BEN)).lease();
+            lease.connections(1);
+            AgentBench.await(agent, view -> isHere(view.session(session.id()), true));
+            lease.close();
+            AgentBench.await(agent, view -> isHere(view.session(session.id()), false));
+        }
+    }
+
+    @Test
+    void an_app_may_forbid_links_and_let_administrators_in() throws Exception {
+        try (Agent agent = bench.open()) {
+            Session session = bench.ready(agent, "ada", "desk");
+            rules(new SharingRules(false, true));
+            assertThat(agent.share(session.id(), ADA, offer(ShareRole.WORK)))
+                    .isInstanceOfSatisfying(
+                            SharingAnswer.Refused.class,
+                            no -> assertThat(no.why()).contains("share: false"));
+            done(agent, session, BEN, new SharingChange.Ask(ShareRole.WORK, false));
+            assertThat(request(agent, session, BEN)).isInstanceOf(Verdict.Open.class);
+        }
+    }
+
+    @Test
+    void nobody_is_promised_to_be_let_in_because_they_say_so() throws Exception {
+        try (Agent agent = bench.open()) {
+            Session session = bench.ready(agent, "ada", "desk");
+            done(agent, session, BEN, new SharingChange.Ask(ShareRole.WORK, true));
+            assertThat(request(agent, session, BEN)).isInstanceOf(Verdict.Absent.class);
+        }
+    }
+
+    @Test
+    void nobody_only_looks_at_what_cant_hold_them_to_that() throws Exception {
+        bench.kind.showsPages = false;
+        try (Agent agent = bench.open()) {
+            Session session = bench.ready(agent, "ada", "desk");
+            assertThat(agent.share(session.id(), ADA, offer(ShareRole.VIEW))).isInstanceOf(SharingAnswer.Refused.class);
+            done(agent, session, ADA, offer(ShareRole.WORK));
+        }
+    }
+
+    private static boolean isHere(Optional<Session> session, boolean here) {
+        return session.flatMap(it -> it.sharing().participant(BEN))
+                .map(Participant::here)
+                .equals(Optional.of(here));
+    }
+
+    private Session invited(Agent agent, ShareRole role) throws Exception {
+        Session session = bench.ready(agent, "ada", "desk");
+        done(agent, session, ADA, offer(role));
+        done(agent, session, BEN, new SharingChange.Join(CODE));
+        return session;
+    }
+
+    private static SharingChange offer(ShareRole role) {
+        return new SharingChange.Offer(CODE, role, Duration.ofHours(1), 1);
+    }
+
+    private static void done(Agent agent, Session session, UserId by, SharingChange change) throws Exception {
+        assertThat(agent.share(session.id(), by, change)).isInstanceOf(SharingAnswer.Done.class);
+    }
+
+    private static Verdict request(Agent agent, Session session, UserId by) {
+        Principal principal = new Principal(by, Set.of(), Set.of(Scope.USE, Scope.ADMIN));
+        return agent.admit(new AccessRequest(session.id(), principal, AccessRequest.Traffic.HTTP));
+    }
+
+    private void rules(SharingRules rules) {
+        bench.apps.computeIfPresent(new AppId("desk"), (_, entry) -> {
+            App app = entry.app();
+            App ruled = new App(
+                    app.id(),
+                    app.kind(),
+                    app.title(),
+                    app.description(),
+                    app.directory(),
+                    app.command(),
+                    app.environment(),
+                    app.demand(),
+                    Audience.EVERYBODY.with(rules),
+                    app.idle(),
+                    app.startTimeout());
+            return new AppCatalog.Entry(ruled, Optional.empty());
+        });
+    }
+}

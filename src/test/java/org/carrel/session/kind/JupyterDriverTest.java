@@ -1,0 +1,113 @@
+package org.carrel.session.kind;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.carrel.domain.app.App;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class JupyterDriverTest extends KindContract {
+    @Override
+    KindDriver driver() {
+        return new JupyterDriver();
+    }
+
+    @Override
+    App app() {
+        return app(driver(), Optional.empty(), List.of());
+    }
+
+    @Test
+    void the_token_is_in_its_file_and_in_the_header_the_gateway_sends() {
+        assertThat(plan().files().get(JupyterDriver.CONFIGURATION)).contains(SECRET.value());
+        assertThat(plan().inject().getFirst().value()).isEqualTo("token " + SECRET.value());
+    }
+
+    @Test
+    void lab_comes_first_and_an_app_may_say_otherwise(@TempDir Path prefix) throws Exception {
+        Path places = Files.createDirectory(prefix.resolve("bin"));
+        installed(prefix, "jupyterlab-4.4.0.dist-info", "jupyter_server-2.14.2.dist-info");
+        JupyterDriver driver = new JupyterDriver(new InstalledPrograms(List.of(places.toString())));
+        String notebook = program(places, "jupyter-notebook");
+        assertThat(begins(driver, List.of())).isEqualTo(notebook);
+        String lab = program(places, "jupyter-lab");
+        assertThat(begins(driver, List.of())).isEqualTo(lab);
+        assertThat(begins(driver, List.of("jupyter-notebook"))).isEqualTo(notebook);
+        assertThat(begins(driver, List.of("/opt/course/bin/jupyter-lab"))).isEqualTo("/opt/course/bin/jupyter-lab");
+        assertThat(driver.obstacle(app(driver, Optional.empty(), List.of("jupyter-labb"))))
+                .hasValueSatisfying(text -> assertThat(text).contains("the program jupyter-labb was not found"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "jupyterlab-2.3.2.dist-info, jupyter_server-2.14.2.dist-info, false",
+        "jupyterlab-3.0.16-py3.9.egg-info, jupyter_server-1.8.0.dist-info, false",
+        "jupyterlab-3.0.16.dist-info, jupyter_server-1.9.0.dist-info, true",
+        "jupyterlab-4.0.11.egg-info, jupyter_server-1.23.3.egg-info, true",
+        "jupyterlab-4.4.0.dist-info, jupyter_server_terminals-2.0.dist-info, false"
+    })
+    void lab_is_passed_over_where_its_server_has_no_sockets(
+            String lab, String server, boolean fits, @TempDir Path prefix) throws Exception {
+        Path places = Files.createDirectory(prefix.resolve("bin"));
+        JupyterDriver driver = new JupyterDriver(new InstalledPrograms(List.of(places.toString())));
+        installed(prefix, lab, server);
+        String program = program(places, "jupyter-lab");
+        assertThat(begins(driver, List.of())).as("the only one").isEqualTo(program);
+        String notebook = program(places, "jupyter-notebook");
+        assertThat(begins(driver, List.of())).isEqualTo(fits ? program : notebook);
+    }
+
+    @Test
+    void lab_may_use_the_server_of_its_interpreter(@TempDir Path local, @TempDir Path system) throws Exception {
+        Path places = Files.createDirectory(local.resolve("bin"));
+        JupyterDriver driver = new JupyterDriver(new InstalledPrograms(List.of(places.toString())));
+        program(places, "jupyter-notebook");
+        String lab = program(places, "jupyter-lab");
+        Files.writeString(Path.of(lab), "#!" + system + "/bin/python3\nimport jupyterlab\n");
+        installed(local, "jupyterlab-4.4.0.dist-info");
+        assertThat(begins(driver, List.of())).isNotEqualTo(lab);
+        installed(system, "jupyter_server-2.14.2.dist-info");
+        assertThat(begins(driver, List.of())).isEqualTo(lab);
+    }
+
+    private static void installed(Path prefix, String... packages) throws IOException {
+        for (String one : packages)
+            Files.createDirectories(
+                    prefix.resolve("lib/python3.12/site-packages").resolve(one));
+    }
+
+    private static String program(Path places, String name) throws IOException {
+        Path program = Files.writeString(places.resolve(name), "#!/bin/sh\n");
+        assertThat(program.toFile().setExecutable(true)).isTrue();
+        return program.toString();
+    }
+
+    private String begins(KindDriver driver, List<String> command) {
+        return driver.plan(app(driver, Optional.empty(), command), site(endpoint()))
+                .argv()
+                .getFirst();
+    }
+
+    @Test
+    void kernels_speak_over_sockets() {
+        assertThat(plan().files().get(JupyterDriver.CONFIGURATION)).contains("KernelManager.transport = 'ipc'");
+    }
+
+    @Test
+    void a_hostile_directory_stays_a_text() {
+        assertThat(JupyterDriver.python("a'\\\n")).isEqualTo("'a\\u0027\\u005c\\u000a'");
+    }
+
+    @Test
+    void without_jupyter_the_obstacle_says_how_to_install_it() {
+        assertThat(new JupyterDriver(new InstalledPrograms(List.of("/nowhere"))).obstacle(app()))
+                .hasValueSatisfying(text -> assertThat(text).contains("apt-get install jupyter-notebook"));
+    }
+}

@@ -1,0 +1,46 @@
+package org.carrel.tools.startupcache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.carrel.server.command.CheckCommand;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// What `./carrel build` runs once for the AOT cache.
+@Tag("slow")
+class WarmCommandTest {
+    @Test
+    void a_training_run_comes_to_its_end_and_leaves_nothing_behind() throws Exception {
+        Path beside = Files.createTempDirectory(Path.of("/tmp"), "w");
+        List<Long> children = children();
+        ByteArrayOutputStream errors = new ByteArrayOutputStream();
+        PrintStream usual = System.err;
+        System.setErr(new PrintStream(errors, true, StandardCharsets.UTF_8));
+        try {
+            assertThat(new WarmCommand(() -> Map.of("check", CheckCommand::new)).run(beside))
+                    .isZero();
+        } finally {
+            System.setErr(usual);
+        }
+        assertThat(errors.toString(StandardCharsets.UTF_8))
+                .doesNotContain("could not complete the trial run", "startup cache before the upgrade");
+        Files.delete(beside); // nothing is in it
+        assertThat(children()).isEqualTo(children);
+    }
+
+    private static List<Long> children() {
+        return ProcessHandle.current()
+                .descendants()
+                .filter(ProcessHandle::isAlive)
+                .map(ProcessHandle::pid)
+                .sorted()
+                .toList();
+    }
+}

@@ -1,0 +1,128 @@
+package org.carrel.web.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.carrel.web.api.HappenedInfo;
+import org.carrel.domain.machine.Capacity;
+import org.carrel.domain.machine.NodeId;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.machine.Resources;
+import org.carrel.domain.membership.Candidate;
+import org.carrel.domain.node.Metadata;
+import org.carrel.cluster.view.NodeFacts;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.ViewBoard;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class NodeTimelineTest {
+    private static final Instant NOW = Instant.parse("2026-06-01T12:00:00Z");
+    private static final NodeMapper FOLDING =
+            new NodeMapper(new NodeMapper.Own(() -> Set.of("agent"), Map.of(), Set::of));
+
+    private Instant now = NOW;
+    private final NodeTimeline nodeTimeline = new NodeTimeline(silent(), FOLDING, () -> now);
+
+    @AfterEach
+    void close() {
+        nodeTimeline.close();
+    }
+
+    /// It tells of no views: these are taken by hand.
+    private static ViewBoard silent() {
+        ViewBoard board = new ViewBoard();
+        board.close();
+        return board;
+    }
+
+    private static OtherNode other(String name, OtherNode.State state, Instant since, String version) {
+        NodeFacts facts = new NodeFacts(
+                new NodeName(name),
+                version,
+                since,
+                new Capacity(Resources.NONE, 4, 1),
+                Resources.NONE,
+                0,
+                0,
+                0,
+                false,
+                0,
+                0,
+                0,
+                0,
+                "",
+                Metadata.NONE,
+                List.of());
+        return new OtherNode(
+                new NodeId("0000000000000001"),
+                new NodeName(name),
+                "10.0.0.1:7444",
+                state,
+                Optional.empty(),
+                Optional.of(new OtherNode.Hint(
+                        facts,
+                        new Candidate("10.0.0.1", 7443),
+                        Map.of(),
+                        Set.of(),
+                        List.of(),
+                        0,
+                        Map.of(),
+                        Set.of("gateway"),
+                        "",
+                        NOW)));
+    }
+
+    private void sees(OtherNode... others) {
+        now = now.plus(Duration.ofSeconds(1));
+        Map<NodeName, OtherNode> byName = new java.util.HashMap<>();
+        for (OtherNode other : others) byName.put(other.name(), other);
+        nodeTimeline.take(new View(1, Map.of(), Map.of(), List.of(), byName));
+    }
+
+    private List<String> words() {
+        List<String> words = new ArrayList<>();
+        for (HappenedInfo it : nodeTimeline.happened())
+            words.addFirst(it.node() + " " + it.what() + " "
+                    + Optional.ofNullable(it.state())
+                            .or(() -> Optional.ofNullable(it.version()))
+                            .orElse(""));
+        return words;
+    }
+
+    @Test
+    void what_happens_to_nodes_is_kept_newest_first() {
+        sees(other("n1", OtherNode.State.UP, NOW, "1"));
+        sees(other("n1", OtherNode.State.UP, NOW, "1"));
+        sees(other("n1", OtherNode.State.UNREACHABLE, NOW, "1"));
+        sees(other("n1", OtherNode.State.UP, NOW, "1"));
+        sees(other("n1", OtherNode.State.UP, NOW.plusSeconds(60), "2"));
+        sees();
+        assertThat(words())
+                .containsExactly(
+                        "n1 seen up",
+                        "n1 became unreachable",
+                        "n1 became up",
+                        "n1 restarted ",
+                        "n1 version 2",
+                        "n1 gone ");
+        assertThat(nodeTimeline.happened().getFirst().time())
+                .isAfter(nodeTimeline.happened().getLast().time());
+    }
+
+    @Test
+    void a_flapping_machine_does_not_fill_the_memory() {
+        for (int i = 0; i < NodeTimeline.MOST; i++) {
+            sees(other("n1", OtherNode.State.UP, NOW, "1"));
+            sees(other("n1", OtherNode.State.SUSPECT, NOW, "1"));
+        }
+        assertThat(nodeTimeline.happened()).hasSize(NodeTimeline.MOST);
+    }
+}
