@@ -32,11 +32,11 @@ import org.carrel.auth.registry.ProviderEnrolments;
 import org.carrel.auth.registry.ProviderWatch;
 import org.carrel.auth.registry.UserDesk;
 import org.carrel.auth.registry.UserRegister;
-import org.carrel.base.Failures;
+import org.carrel.base.Closer;
 import org.carrel.base.ProgramVersion;
 import org.carrel.base.Troubles;
 import org.carrel.base.audit.AuditLog;
-import org.carrel.base.metrics.Metrics;
+import org.carrel.server.metrics.Metrics;
 import org.carrel.base.yaml.SettingsReport;
 import org.carrel.cluster.History;
 import org.carrel.cluster.Members;
@@ -66,8 +66,8 @@ import org.carrel.domain.route.Addresses;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.alerts.Notifier;
-import org.carrel.feature.alerts.NotifySide;
-import org.carrel.feature.backup.BackupSide;
+import org.carrel.feature.alerts.AlertsFeature;
+import org.carrel.feature.backup.service.NodeBackupSource;
 import org.carrel.feature.backup.service.BackupDesk;
 import org.carrel.feature.compat.maat.MaatPort;
 import org.carrel.feature.compat.picluster.NodeTable;
@@ -82,12 +82,12 @@ import org.carrel.feature.courses.LegacyCourses;
 import org.carrel.feature.courses.model.CourseRecord;
 import org.carrel.feature.fronts.service.FrontGauges;
 import org.carrel.feature.fronts.service.Fronts;
-import org.carrel.feature.homes.HomeSide;
+import org.carrel.feature.homes.HomesFeature;
 import org.carrel.feature.homes.service.ClusterReplicas;
 import org.carrel.feature.notices.Announcement;
 import org.carrel.feature.notices.LegacyNotice;
 import org.carrel.feature.notices.NoticeBoard;
-import org.carrel.feature.pools.PoolSide;
+import org.carrel.feature.pools.LocalPools;
 import org.carrel.feature.pools.arena.PoolFace;
 import org.carrel.feature.pools.legacy.LegacyPoolOverrides;
 import org.carrel.feature.pools.service.MachineGate;
@@ -95,7 +95,7 @@ import org.carrel.feature.pools.service.PoolOverrides;
 import org.carrel.feature.pools.service.PoolSettings;
 import org.carrel.feature.pools.service.Pools;
 import org.carrel.feature.pools.service.PoolsOfAll;
-import org.carrel.feature.publishing.PublishingSide;
+import org.carrel.feature.publishing.PublishingFeature;
 import org.carrel.feature.publishing.connect.ConnectFace;
 import org.carrel.feature.publishing.legacy.LegacyApps;
 import org.carrel.feature.publishing.model.AppRecord;
@@ -182,7 +182,7 @@ public final class Server implements AutoCloseable {
     private final ProviderSignIn providers;
     private final LiveAppCatalog catalogue;
     private final AppSources sources;
-    private final PublishingSide published;
+    private final PublishingFeature published;
     private final Publishing publishing;
     private final CourseStore courses;
     /// with their files, and as courses want them
@@ -191,13 +191,13 @@ public final class Server implements AutoCloseable {
     private final PageErrorStore pageErrors;
     private final Metrics metrics;
     private final UsageLedger ledger;
-    private final HomeSide homes;
-    private final BackupSide backups;
+    private final HomesFeature homes;
+    private final NodeBackupSource backups;
     private final LocalNode here;
     private final NoticeBoard notices;
     private final GrantStore grants;
     private final PoolOverrides poolOverrides;
-    private final ClusterSide cluster;
+    private final ClusterServices cluster;
     private final OtherUsersFiles otherUsersFiles;
     private final AllLedgers ledgers;
     private final Placements placements;
@@ -206,7 +206,7 @@ public final class Server implements AutoCloseable {
     private final Pools pools;
     private final MachineGate machines;
     private final Gateway gateway;
-    private volatile Optional<InCluster> membership = Optional.empty();
+    private volatile Optional<ClusterMembership> membership = Optional.empty();
 
     /// Doesn't accept yet; see `accept`.
     /// @param launchers start sessions; not closed with the server
@@ -268,7 +268,7 @@ public final class Server implements AutoCloseable {
                     Launchers.authDirectory(settings),
                     store,
                     accounts,
-                    clusterKey.flatMap(key -> key.derived(ClusterSide.COOKIES)),
+                    clusterKey.flatMap(key -> key.derived(ClusterServices.COOKIES)),
                     users,
                     Stream.concat(
                                     Stream.of(new FileAuthenticator(
@@ -312,14 +312,14 @@ public final class Server implements AutoCloseable {
             LegacyApps legacyApps = new LegacyApps(store, apps, accounts);
             legacy.add(legacyApps);
             legacyApps.eraseRetiredFilesOfDeletedApps(settings.stateDirectory());
-            published = open(new PublishingSide(
+            published = open(new PublishingFeature(
                     settings, sources, launcher, new PublishedAppStore(apps, accounts), users::groupsOf, time));
             ReplicatedMap<CourseRecord> planned = store.map(CourseStore.TYPE);
             legacy.add(new LegacyCourses(store, planned));
             courses = new CourseStore(planned);
             offered = new CourseCatalog(published.catalog, courses, plugIns::warms, time);
             Optional<NodeIdentity> me = Optional.empty();
-            if (clusterKey.isPresent()) me = Optional.of(ClusterSide.identity(settings));
+            if (clusterKey.isPresent()) me = Optional.of(ClusterServices.identity(settings));
             Instant began = time.instant();
             TokenProviders tokenProviders = TokenProviders.of(settings.providers(), register::user);
             agent = open(Agent.open(
@@ -352,7 +352,7 @@ public final class Server implements AutoCloseable {
             ledger = open(new UsageLedger(settings, agent, users, metrics, began, time));
             boolean copied = me.isPresent() && me.get().copiedFrom().isPresent();
             homes = open(
-                    new HomeSide(settings, copied, store, legacy, accounts, HomeSide.homeOwner(catalogue, plugIns)));
+                    new HomesFeature(settings, copied, store, legacy, accounts, HomesFeature.homeOwner(catalogue, plugIns)));
             NodeAnswers placing = new NodeAnswers(settings.node().name(), agent, homes.homes(), time);
             here = new LocalNode(agent, placing, ledger.own(), history, audit, endedLogs, time);
             OwnPublishDesk publishDesk = published.desk(agent);
@@ -363,7 +363,7 @@ public final class Server implements AutoCloseable {
 
             Optional<Trust> trust = Optional.empty();
             if (clusterKey.isPresent())
-                trust = Optional.of(open(ClusterSide.trust(clusterKey.get(), me.orElseThrow(), settings, time)));
+                trust = Optional.of(open(ClusterServices.trust(clusterKey.get(), me.orElseThrow(), settings, time)));
             ReplicatedMap<Announcement> announced = store.map(Announcement.TYPE);
             legacy.add(new LegacyNotice(store, announced));
             notices = new NoticeBoard(announced, catalogue::notices, time);
@@ -371,10 +371,10 @@ public final class Server implements AutoCloseable {
             poolOverrides = new PoolOverrides(store.map(PoolOverrides.TYPE));
             List<Listening> forGateway = new ArrayList<>(listening);
             Optional<Listening> forDoor = listening.stream()
-                    .filter(it -> clusterKey.isPresent() && it.isAt(ClusterSide.address(settings)))
+                    .filter(it -> clusterKey.isPresent() && it.isAt(ClusterServices.address(settings)))
                     .findFirst();
             forDoor.ifPresent(forGateway::remove);
-            cluster = open(ClusterSide.open(
+            cluster = open(ClusterServices.open(
                     trust, settings, forDoor, agent, here, auth, statuses, store, legacy, metrics, audit, time));
             placing.count(cluster.views, catalogue);
             publishing = published.serve(agent, cluster, audit);
@@ -394,7 +394,7 @@ public final class Server implements AutoCloseable {
             homes.serve(agent, launcher, agentId, cluster.nodes, cluster.views, time);
             homes.desk().ifPresent(here::serves);
             homes.replicas().ifPresent(here::serves);
-            backups = open(new BackupSide(settings, configuration.path(), catalogue, launcher.homes(), ledger));
+            backups = open(new NodeBackupSource(settings, configuration.path(), catalogue, launcher.homes(), ledger));
             here.serves(backups.own());
             placements = open(placements());
             starts = new CountingStarts(
@@ -406,14 +406,14 @@ public final class Server implements AutoCloseable {
                 open(MaatPort.open(settings.faces().maat().get(), () -> fixed, launcher.watch(time), metrics, time));
             Optional<ListenerCertificate> certificate = openCertificate();
             fronts = open(fronts(certificate));
-            List<PoolSettings> managed = PoolSide.managed(settings.pools(), clusterKey, cluster::isGateway);
+            List<PoolSettings> managed = LocalPools.managed(settings.pools(), clusterKey, cluster::isGateway);
             if (cluster.isGateway()) openLegacyMetadata(managed, clusterKey);
             pools = pools(managed, clusterKey);
             machines = open(MachineGate.open(
                     cluster.admission, pools, plugIns.rules(RStudioDriver.ID).withoutSignOn()));
 
             Api api = api(
-                    PoolSide.troubles(settings.pools(), managed),
+                    LocalPools.troubles(settings.pools(), managed),
                     backups.ofCluster(cluster.views, cluster.nodes, homes::book, clusterKey, time));
             CountingMetrics traffic = new CountingMetrics();
             TrafficGauges.bind(traffic, metrics);
@@ -427,13 +427,13 @@ public final class Server implements AutoCloseable {
                     cluster.trust(),
                     pages(api),
                     traffic));
-            cluster.peering.flatMap(ClusterSide.Peering::webDoor).ifPresent(gateway::leadTo);
+            cluster.peering.flatMap(ClusterServices.Peering::webDoor).ifPresent(gateway::leadTo);
             gateway.leadTo(fronts);
             gateway.keep(published.catalog);
             if (cluster.peering.isPresent())
                 membership = Optional.of(
-                        open(InCluster.open(cluster.peering.get(), settings, agent, offered, homes, metrics, time)));
-            List<Notifier.Channel> channels = NotifySide.channels(settings);
+                        open(ClusterMembership.open(cluster.peering.get(), settings, agent, offered, homes, metrics, time)));
+            List<Notifier.Channel> channels = AlertsFeature.channels(settings);
             if (!channels.isEmpty() && cluster.peering.isPresent())
                 open(new Notifier(settings.node().name(), cluster.views, channels, time));
         } catch (IOException | RuntimeException failed) {
@@ -522,7 +522,7 @@ public final class Server implements AutoCloseable {
             parts.add(new LegacyPoolOverrides(
                     poolOverrides.records(),
                     managed.stream().map(PoolSettings::rules).toList(),
-                    PoolSide.orderKey(key, Launchers.nodeDirectory(settings)),
+                    LocalPools.orderKey(key, Launchers.nodeDirectory(settings)),
                     agent));
         open(new LegacyMetadata(parts, cluster.views, cluster.hasLegacyPeers));
     }
@@ -530,10 +530,10 @@ public final class Server implements AutoCloseable {
     /// @param managed by this node
     private Pools pools(List<PoolSettings> managed, Optional<ClusterKey> key) throws IOException {
         if (!managed.isEmpty())
-            here.serves(open(new PoolSide(
+            here.serves(open(new LocalPools(
                     managed,
                     Launchers.nodeDirectory(settings),
-                    PoolSide.orderKey(key, Launchers.nodeDirectory(settings)),
+                    LocalPools.orderKey(key, Launchers.nodeDirectory(settings)),
                     poolOverrides,
                     ledger.machineRuns(ledgers),
                     time)));
@@ -544,7 +544,7 @@ public final class Server implements AutoCloseable {
     private Api api(List<Troubles.Trouble> ofPools, BackupDesk archives) {
         URI portal = settings.portal();
         NodeMapper nodes = new NodeMapper(new NodeMapper.Own(
-                () -> InCluster.words(cluster.roles()), settings.node().labels(), () -> InCluster.startable(offered)));
+                () -> ClusterMembership.words(cluster.roles()), settings.node().labels(), () -> ClusterMembership.startable(offered)));
         UsageReports usage = ledger.reports(ledgers);
         FailedStarts failedStarts = new FailedStarts(time);
         OverloadedNodes overloaded = new OverloadedNodes(time);
@@ -695,7 +695,7 @@ public final class Server implements AutoCloseable {
 
     /// Of a cluster, if only of itself.
     public boolean isMember() {
-        return membership.filter(InCluster::isMember).isPresent();
+        return membership.filter(ClusterMembership::isMember).isPresent();
     }
 
     public Agent agent() {
@@ -737,7 +737,7 @@ public final class Server implements AutoCloseable {
     /// program may hold is free then.
     void closeBehind() {
         opened.remove(gateway);
-        membership.filter(opened::remove).ifPresent(InCluster::abandon);
+        membership.filter(opened::remove).ifPresent(ClusterMembership::abandon);
         cluster.leave();
         close();
     }
@@ -787,7 +787,7 @@ public final class Server implements AutoCloseable {
 
     @Override
     public void close() {
-        Failures failures = new Failures("closing");
+        Closer failures = new Closer("closing");
         while (!opened.isEmpty()) failures.run(opened.pop()::close);
         failures.report();
     }

@@ -124,7 +124,7 @@ public final class ServerProcess {
         try (Launchers launchers = Launchers.begin(ahead, settings, manner.uids(settings));
                 SpareMemory _ = SpareMemory.begin()) {
             manner.opening();
-            Optional<ClusterKey> clusterKey = ClusterSide.key(settings);
+            Optional<ClusterKey> clusterKey = ClusterServices.key(settings);
             plugIns.readAsRoot(settings.apps());
             launchers.giveUpRoot(settings);
             if (from.isReal()) {

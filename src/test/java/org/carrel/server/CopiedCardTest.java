@@ -39,13 +39,13 @@ class CopiedCardTest {
         bring(settings);
         Path journal = Launchers.agentDirectory(settings).resolve("journal");
         Files.createDirectories(journal.resolve("adaadaadaadaadaa"));
-        NodeIdentity copy = ClusterSide.identity(settings);
+        NodeIdentity copy = ClusterServices.identity(settings);
         assertThat(copy.copiedFrom()).contains(OTHER);
         assertThat(journal).doesNotExist();
         assertThat(journal.resolveSibling("journal.of-" + OTHER).resolve("adaadaadaadaadaa"))
                 .exists();
         Files.createDirectories(journal.resolve("benbenbenbenbenb"));
-        assertThat(ClusterSide.identity(settings)).isEqualTo(new NodeIdentity(copy.id(), Optional.empty()));
+        assertThat(ClusterServices.identity(settings)).isEqualTo(new NodeIdentity(copy.id(), Optional.empty()));
         assertThat(journal.resolve("benbenbenbenbenb")).exists();
     }
 
@@ -56,13 +56,13 @@ class CopiedCardTest {
         bring(settings);
         Path ledger = Files.createDirectories(Launchers.ledgerDirectory(settings));
         for (String file : List.of("ledger.db", "ledger.db-wal")) Files.writeString(ledger.resolve(file), file);
-        ClusterSide.identity(settings);
+        ClusterServices.identity(settings);
         Path aside = ledger.resolve("ledger.of-" + OTHER);
         assertThat(ledger).isDirectoryNotContaining("glob:**.db*");
         for (String file : List.of("ledger.db", "ledger.db-wal"))
             assertThat(aside.resolve(file)).hasContent(file);
         Files.writeString(ledger.resolve("ledger.db"), "its own");
-        ClusterSide.identity(settings);
+        ClusterServices.identity(settings);
         assertThat(ledger.resolve("ledger.db")).hasContent("its own");
     }
 

@@ -40,6 +40,6 @@ public final class SeveralNodes {
             throw new StartException("not usable: " + file);
         Launchers launchers = Launchers.begin(RootAhead.begin(), settings, Launchers.uids(settings.stateDirectory()));
         launchers.giveAway(settings);
-        return new Node(settings, configuration, launchers, ClusterSide.key(settings));
+        return new Node(settings, configuration, launchers, ClusterServices.key(settings));
     }
 }

@@ -12,7 +12,7 @@ import org.carrel.auth.UserDirectory;
 import org.carrel.base.Troubles;
 import org.carrel.base.Troubles.Trouble;
 import org.carrel.base.file.TextFile;
-import org.carrel.base.metrics.Metrics;
+import org.carrel.server.metrics.Metrics;
 import org.carrel.config.Settings;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.usage.api.MachineRuns;

@@ -1,7 +1,6 @@
 package org.carrel.server.metrics;
 
 import org.carrel.base.http.RequestId;
-import org.carrel.base.metrics.Metrics;
 import org.carrel.cluster.view.Outlook;
 import org.carrel.domain.app.App;
 import org.carrel.domain.session.SessionKey;

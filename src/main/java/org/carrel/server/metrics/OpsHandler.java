@@ -13,7 +13,6 @@ import org.carrel.base.http.RoutedHandler;
 import org.carrel.base.http.Routes;
 import org.carrel.base.http.Routes.Row;
 import org.carrel.base.json.Json;
-import org.carrel.base.metrics.Metrics;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.access.Denial;

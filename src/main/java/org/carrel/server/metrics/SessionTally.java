@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.carrel.base.metrics.Metrics;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.ViewFollower;
 import org.carrel.cluster.view.Views;

@@ -4,7 +4,6 @@ import java.util.Locale;
 import java.util.Map;
 import org.carrel.gateway.CountingMetrics;
 import org.carrel.gateway.GatewayMetrics.Refusal;
-import org.carrel.base.metrics.Metrics;
 
 /// The gateway's counters under their names in `/metrics`.
 public final class TrafficGauges {

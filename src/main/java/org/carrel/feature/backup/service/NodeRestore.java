@@ -28,7 +28,7 @@ import org.carrel.domain.user.Owner;
 import org.carrel.feature.backup.service.Archive.Checked;
 import org.carrel.feature.backup.service.Archive.OfNode;
 import org.carrel.feature.backup.service.Archive.Whole;
-import org.carrel.feature.homes.HomeSide;
+import org.carrel.feature.homes.HomesFeature;
 import org.carrel.feature.homes.service.HomeRecord;
 import org.carrel.feature.homes.service.HomeRegistry;
 import org.carrel.feature.usage.Books;
@@ -235,7 +235,7 @@ public final class NodeRestore implements AutoCloseable {
     private HomeRestore homes() throws IOException, InterruptedException {
         if (homes != null) return homes;
         Settings here = restored();
-        HomeLocations locations = HomeSide.storedLocations(here);
+        HomeLocations locations = HomesFeature.storedLocations(here);
         Accounts accounts = StoredUsers.accounts(StateDirectory.STORE.in(here));
         launchers = Launchers.begin(Optional.empty(), here, Launchers.uids(here));
         launchers.giveUpRoot(here);

@@ -29,7 +29,7 @@ import org.carrel.launch.OsWatch;
 import org.carrel.session.access.Pages;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
-import org.carrel.base.metrics.Metrics;
+import org.carrel.server.metrics.Metrics;
 
 /// The port of Maât's balancers: a listener of its own that knows no session, no cookie and no user, and answers with
 /// one handler. The first gateway's port stays free of it. To be opened before the gateway, so that a hot restart frees

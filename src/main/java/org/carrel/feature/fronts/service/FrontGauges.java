@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.carrel.session.agent.ChildKeeper;
 import org.carrel.domain.app.AppId;
-import org.carrel.base.metrics.Metrics;
+import org.carrel.server.metrics.Metrics;
 
 /// What the fronts count under their names in `/metrics`.
 public final class FrontGauges {

@@ -19,7 +19,7 @@ import org.carrel.server.KindRegistry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class PoolSideTest {
+class LocalPoolsTest {
     @TempDir
     private Path temp;
 
@@ -30,12 +30,12 @@ class PoolSideTest {
         Optional<ClusterKey> gateway = Optional.of(ClusterKey.open(key));
         Optional<ClusterKey> agent = Optional.of(joinedAsAgent(key));
         List<PoolSettings> pools = pools();
-        assertThat(PoolSide.managed(pools, Optional.empty(), () -> false)).isEqualTo(pools);
-        assertThat(PoolSide.managed(pools, gateway, () -> true)).isEqualTo(pools);
-        assertThat(PoolSide.managed(pools, gateway, () -> false)).isEmpty();
-        assertThat(PoolSide.managed(pools, agent, () -> true)).isEmpty();
-        assertThat(PoolSide.troubles(pools, pools)).isEmpty();
-        assertThat(PoolSide.troubles(pools, List.of()))
+        assertThat(LocalPools.managed(pools, Optional.empty(), () -> false)).isEqualTo(pools);
+        assertThat(LocalPools.managed(pools, gateway, () -> true)).isEqualTo(pools);
+        assertThat(LocalPools.managed(pools, gateway, () -> false)).isEmpty();
+        assertThat(LocalPools.managed(pools, agent, () -> true)).isEmpty();
+        assertThat(LocalPools.troubles(pools, pools)).isEmpty();
+        assertThat(LocalPools.troubles(pools, List.of()))
                 .extracting(Trouble::what)
                 .contains("this node cannot manage the pool warm because the node does not have the gateway role");
     }

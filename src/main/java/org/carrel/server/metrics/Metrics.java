@@ -1,4 +1,4 @@
-package org.carrel.base.metrics;
+package org.carrel.server.metrics;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;

@@ -1,4 +1,4 @@
-package org.carrel.feature.backup;
+package org.carrel.feature.backup.service;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,23 +20,13 @@ import org.carrel.config.Settings;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.backup.age.Lock;
-import org.carrel.feature.backup.service.BackupCalendar;
-import org.carrel.feature.backup.service.BackupDesk;
 import org.carrel.feature.backup.service.BackupDesk.Content;
-import org.carrel.feature.backup.service.BackupScope;
-import org.carrel.feature.backup.service.BackupSettings;
-import org.carrel.feature.backup.service.BackupTimes;
-import org.carrel.feature.backup.service.ClusterBackup;
-import org.carrel.feature.backup.service.KeyPart;
-import org.carrel.feature.backup.service.NodeBackup;
-import org.carrel.feature.backup.service.Part;
-import org.carrel.feature.backup.service.PartNames;
 import org.carrel.feature.usage.UsageLedger;
 import org.carrel.launch.storage.HomeFiles;
 import org.carrel.server.Launchers;
 
 /// Provides this node's parts of a backup, and backups of the whole cluster. `NodeRestore` puts the parts back.
-public final class BackupSide implements NodeBackup.Source, AutoCloseable {
+public final class NodeBackupSource implements NodeBackup.Source, AutoCloseable {
     private final Settings settings;
     private final Path file;
     private final LiveAppCatalog catalog;
@@ -47,7 +37,7 @@ public final class BackupSide implements NodeBackup.Source, AutoCloseable {
     private Optional<BackupCalendar> calendar = Optional.empty();
 
     /// @param file the settings file
-    public BackupSide(Settings settings, Path file, LiveAppCatalog catalog, Optional<HomeFiles> homes, UsageLedger ledger) {
+    public NodeBackupSource(Settings settings, Path file, LiveAppCatalog catalog, Optional<HomeFiles> homes, UsageLedger ledger) {
         this.settings = settings;
         this.file = file;
         this.catalog = catalog;

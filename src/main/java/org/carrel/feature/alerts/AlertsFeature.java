@@ -9,8 +9,8 @@ import org.carrel.base.mail.Mail;
 import org.carrel.base.mail.Mailer;
 
 /// The ways by which administrators hear of something.
-public final class NotifySide {
-    private NotifySide() {}
+public final class AlertsFeature {
+    private AlertsFeature() {}
 
     public static List<Notifier.Channel> channels(Settings settings) throws IOException {
         List<Notifier.Channel> channels = new ArrayList<>();

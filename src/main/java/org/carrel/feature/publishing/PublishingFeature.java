@@ -8,7 +8,7 @@ import java.util.Deque;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.carrel.base.Failures;
+import org.carrel.base.Closer;
 import org.carrel.base.Troubles;
 import org.carrel.base.audit.Audit;
 import org.carrel.cluster.trust.Role;
@@ -34,13 +34,13 @@ import org.carrel.feature.publishing.service.SharedBook;
 import org.carrel.feature.publishing.service.Toolchain;
 import org.carrel.feature.publishing.service.TrialStart;
 import org.carrel.launch.Launcher;
-import org.carrel.server.ClusterSide;
+import org.carrel.server.ClusterServices;
 import org.carrel.server.Launchers;
 import org.carrel.session.agent.Agent;
 
 /// Published apps on this node. Opened in three steps, since the agent needs their catalog, a build needs the agent,
 /// and a deployment needs the cluster.
-public final class PublishingSide implements AutoCloseable {
+public final class PublishingFeature implements AutoCloseable {
     private static final String ARCHIVES = "archives";
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
@@ -55,7 +55,7 @@ public final class PublishingSide implements AutoCloseable {
     public final PublishedCatalog catalog;
 
     /// @param groups of a user, now
-    public PublishingSide(
+    public PublishingFeature(
             Settings settings,
             AppCatalog ofSettings,
             Launcher launcher,
@@ -94,7 +94,7 @@ public final class PublishingSide implements AutoCloseable {
     }
 
     /// What users ask.
-    public Publishing serve(Agent agent, ClusterSide cluster, Audit audit) {
+    public Publishing serve(Agent agent, ClusterServices cluster, Audit audit) {
         others.join(cluster.views, cluster.nodes);
         ObsoleteAppSessions obsolete = new ObsoleteAppSessions(catalog, agent, agent);
         keeper.open(new ReleaseSweep(book, archives, files, agent::directories, time), () -> {
@@ -139,7 +139,7 @@ public final class PublishingSide implements AutoCloseable {
 
     @Override
     public void close() {
-        Failures failures = new Failures("closing");
+        Closer failures = new Closer("closing");
         while (!opened.isEmpty()) failures.run(opened.pop()::close);
         failures.report();
     }

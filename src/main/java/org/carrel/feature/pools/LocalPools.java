@@ -32,11 +32,11 @@ import org.slf4j.LoggerFactory;
 
 /// The pools that this node's settings name. They open beside the rest, since their engines' clients are slow to load;
 /// what can't open, such as a ledger that can't be read, is tried again. Until then nothing is rented.
-public final class PoolSide implements Pools, AutoCloseable {
+public final class LocalPools implements Pools, AutoCloseable {
     /// by which rented machines know a node that has no cluster
     static final String OWN_KEY = "pools.key";
 
-    private static final Logger log = LoggerFactory.getLogger(PoolSide.class);
+    private static final Logger log = LoggerFactory.getLogger(LocalPools.class);
     /// purpose of the key that orders to machines are signed with
     private static final String ORDERS = "pools";
 
@@ -57,7 +57,7 @@ public final class PoolSide implements Pools, AutoCloseable {
     /// @param managed   as `managed` says
     /// @param directory the node's own
     /// @param key from [#orderKey]
-    public PoolSide(
+    public LocalPools(
             List<PoolSettings> managed,
             Path directory,
             OrderKey key,

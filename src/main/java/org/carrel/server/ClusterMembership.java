@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
-import org.carrel.base.metrics.Metrics;
+import org.carrel.server.metrics.Metrics;
 import org.carrel.cluster.Members;
 import org.carrel.cluster.membership.ClusterViews;
 import org.carrel.cluster.membership.MdnsNames;
@@ -25,20 +25,20 @@ import org.carrel.config.Settings;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.feature.homes.HomeSide;
+import org.carrel.feature.homes.HomesFeature;
 import org.carrel.session.agent.Agent;
 
 /// This node's membership: opened last, closed first. Nothing else waits for it.
-final class InCluster implements Members, AutoCloseable {
+final class ClusterMembership implements Members, AutoCloseable {
     private final Membership membership;
     private final Runnable watch;
 
-    static InCluster open(
-            ClusterSide.Peering side,
+    static ClusterMembership open(
+            ClusterServices.Peering side,
             Settings settings,
             Agent agent,
             AppCatalog appCatalog,
-            HomeSide homes,
+            HomesFeature homes,
             Metrics metrics,
             InstantSource time)
             throws IOException {
@@ -59,10 +59,10 @@ final class InCluster implements Members, AutoCloseable {
                 time));
         side.server().claimsBy(membership);
         measure(metrics, membership, side.wide());
-        return new InCluster(membership, trust.shutOut());
+        return new ClusterMembership(membership, trust.shutOut());
     }
 
-    private InCluster(Membership membership, ShutOutList shutOut) {
+    private ClusterMembership(Membership membership, ShutOutList shutOut) {
         this.membership = membership;
         watch = shutOut.watch(() -> membership.expel(shutOut::isOut));
     }

@@ -23,9 +23,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.auth.Auth;
 import org.carrel.auth.identity.UserStatuses;
-import org.carrel.base.Failures;
+import org.carrel.base.Closer;
 import org.carrel.base.audit.Audit;
-import org.carrel.base.metrics.Metrics;
+import org.carrel.server.metrics.Metrics;
 import org.carrel.cluster.DoorUrl;
 import org.carrel.cluster.Invites;
 import org.carrel.cluster.Node;
@@ -79,8 +79,8 @@ import org.slf4j.LoggerFactory;
 
 /// The cluster as this node's parts see it, and the door by which the others see this node. Where there is no cluster
 /// key it is a cluster of one. Opened behind the agent and before the gateway.
-public final class ClusterSide implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(ClusterSide.class);
+public final class ClusterServices implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ClusterServices.class);
     static final String COOKIES = "cookies";
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
@@ -123,7 +123,7 @@ public final class ClusterSide implements AutoCloseable {
             Optional<WebDoor> webDoor) {
         /// doors of nodes that can sign, as they were named when this node joined
         List<Candidate> issuers() {
-            return ClusterSide.issuers(trust);
+            return ClusterServices.issuers(trust);
         }
     }
 
@@ -144,7 +144,7 @@ public final class ClusterSide implements AutoCloseable {
     /// @param trust     where there is a cluster key
     /// @param listening the door's socket, where it is there already
     /// @param here      what this node answers itself, whoever asks
-    static ClusterSide open(
+    static ClusterServices open(
             Optional<Trust> trust,
             Settings settings,
             Optional<Listening> listening,
@@ -159,7 +159,7 @@ public final class ClusterSide implements AutoCloseable {
             InstantSource time)
             throws IOException {
         return trust.isPresent()
-                ? new ClusterSide(
+                ? new ClusterServices(
                         trust.get(),
                         settings,
                         listening,
@@ -172,11 +172,11 @@ public final class ClusterSide implements AutoCloseable {
                         metrics,
                         audit,
                         time)
-                : new ClusterSide(settings, agent, here, auth);
+                : new ClusterServices(settings, agent, here, auth);
     }
 
     /// Of a node that is alone.
-    private ClusterSide(Settings settings, Agent agent, Node here, Auth auth) {
+    private ClusterServices(Settings settings, Agent agent, Node here, Auth auth) {
         this.settings = settings;
         NodeName me = settings.node().name();
         peering = Optional.empty();
@@ -196,7 +196,7 @@ public final class ClusterSide implements AutoCloseable {
         };
     }
 
-    private ClusterSide(
+    private ClusterServices(
             Trust trust,
             Settings settings,
             Optional<Listening> listening,
@@ -448,7 +448,7 @@ public final class ClusterSide implements AutoCloseable {
 
     @Override
     public void close() {
-        Failures failures = new Failures("closing");
+        Closer failures = new Closer("closing");
         while (!opened.isEmpty()) failures.run(opened.pop()::close);
         failures.report();
     }

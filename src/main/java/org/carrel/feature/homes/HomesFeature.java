@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.carrel.auth.identity.Accounts;
-import org.carrel.base.Failures;
+import org.carrel.base.Closer;
 import org.carrel.base.Troubles;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.legacy.LegacyBridge;
@@ -47,7 +47,7 @@ import org.carrel.session.agent.Agent;
 
 /// Opens this node's parts for users' homes. Every node has its own homes, unless the settings say that they are
 /// shared.
-public final class HomeSide implements AutoCloseable {
+public final class HomesFeature implements AutoCloseable {
     /// Between the caretaker's rounds where nothing is replicated. A change of an account starts a round at once.
     private static final Duration CARETAKER_INTERVAL = Duration.ofMinutes(5);
 
@@ -62,7 +62,7 @@ public final class HomeSide implements AutoCloseable {
     private Troubles troubles = List::of;
 
     /// @param isCopied the disk is a copy of another node's disk
-    public HomeSide(
+    public HomesFeature(
             Settings settings,
             boolean isCopied,
             ReplicatedStore store,
@@ -189,7 +189,7 @@ public final class HomeSide implements AutoCloseable {
 
     @Override
     public void close() {
-        Failures failures = new Failures("closing");
+        Closer failures = new Closer("closing");
         while (!opened.isEmpty()) failures.run(opened.pop()::close);
         failures.report();
     }

@@ -1,4 +1,4 @@
-package org.carrel.base.metrics;
+package org.carrel.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,10 +20,7 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
-import org.carrel.server.metrics.CountingStarts;
-import org.carrel.server.metrics.OpsHandler;
 import org.carrel.server.metrics.OpsHandler.Check;
-import org.carrel.server.metrics.SessionTally;
 import org.carrel.session.Begun;
 import org.carrel.session.SessionRequest;
 import org.carrel.support.AccessMatrix;

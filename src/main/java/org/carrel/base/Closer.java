@@ -4,8 +4,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Steps that must all be tried, whatever becomes of the ones before.
-public final class Failures {
-    private static final Logger log = LoggerFactory.getLogger(Failures.class);
+public final class Closer {
+    private static final Logger log = LoggerFactory.getLogger(Closer.class);
 
     public interface Step {
         void run() throws Exception;
@@ -14,7 +14,7 @@ public final class Failures {
     private final String what;
     private int count;
 
-    public Failures(String what) {
+    public Closer(String what) {
         this.what = what;
     }
 
