@@ -1,33 +1,24 @@
 package org.carrel.base;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Steps that must all be tried, whatever becomes of the ones before.
-public final class Closer {
-    private static final Logger log = LoggerFactory.getLogger(Closer.class);
+/// Closes resources in the reverse order of their opening. A resource that fails to close is logged, and the remaining
+/// resources are still closed.
+public final class Closer implements AutoCloseable {
+private static final Logger log = LoggerFactory.getLogger(Closer.class);
 
-    public interface Step {
-        void run() throws Exception;
-    }
+private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
-    private final String what;
-    private int count;
+public <T extends AutoCloseable> T add(T resource) { resources.push(resource); return resource; }
 
-    public Closer(String what) {
-        this.what = what;
-    }
+/// Makes the caller responsible for closing a resource.
+/// @return false if the resource was never added, or has been closed already
+public boolean release(AutoCloseable resource) { return resources.remove(resource); }
 
-    public void run(Step step) {
-        try {
-            step.run();
-        } catch (Exception failed) {
-            count++;
-            log.warn("error while {} cause={}", what, failed.toString(), failed);
-        }
-    }
-
-    public void report() {
-        if (count > 0) log.warn("{} finished with errors failures={}", what, count);
-    }
+@Override public void close() {
+while (!resources.isEmpty()) try { resources.pop().close(); } catch (Exception failure) { log.warn("could not close a component cause={}", failure.toString(), failure); }
+}
 }

@@ -36,9 +36,6 @@ import org.carrel.session.sharing.SharingAnswer;
 /// What one machine can be asked, this one or another: whoever asks can't tell which. A call may block for some
 /// seconds, and throws `IOException` when that machine doesn't answer.
 public interface Node {
-    /// Runs of rented machines told in one call, the newest.
-    int RUNS_MOST = 200;
-
     /// One step of a placement: whether there is room, a reservation, a lock, a quota. To be asked again where it
     /// could not decide in time.
     PlacementReply place(PlacementCall call) throws IOException, InterruptedException;
@@ -74,43 +71,12 @@ public interface Node {
     /// @param from which line of what its installation says is wanted first; 0 at the beginning
     ServiceStatus service(AppId app, long from) throws IOException, InterruptedException;
 
-    /// Of fronts.
-    Connections connections() throws IOException, InterruptedException;
-
-    /// Ends the process that serves a connection there, with all it has begun.
-    /// @return false when no connection is served by a process with this pid
-    boolean endConnection(long pid) throws IOException, InterruptedException;
-
     /// Its own sessions that have ended, the newest end first.
     List<Session> history(HistoryQuery query) throws IOException, InterruptedException;
 
     /// Of its own audit log, the newest first.
     /// @throws IOException also when it is of a version that doesn't tell them
     List<AuditLine> audit(AuditQuery query) throws IOException, InterruptedException;
-
-    /// What its ledger says of its own sessions.
-    List<Tally.Line> usage(UsageQuery query) throws IOException, InterruptedException;
-
-    /// What its ledger knows of rented machines in this time. Runs of them are told to all, so that they outlive
-    /// whoever entered them.
-    /// @param told runs it may not know yet, at most `RUNS_MOST`
-    MachineFacts rentedMachines(Instant from, Instant until, List<Ran> told) throws IOException, InterruptedException;
-
-    /// Its part in where users' files are.
-    /// @throws IOException also when it has none, since all machines share them
-    HomeDesk homes() throws IOException;
-
-    /// Its part in replicas of users' homes.
-    /// @throws IOException also when it keeps none
-    ReplicaDesk replicas() throws IOException;
-
-    /// Its part in a backup.
-    /// @throws IOException also when it has just started
-    BackupDesk backup() throws IOException;
-
-    /// Its part in published apps.
-    /// @throws IOException also when it has just started
-    PublishDesk publishing() throws IOException;
 
     /// Whom its own users file names.
     /// @param known digest of such a file; of the same one no users are told
@@ -123,6 +89,7 @@ public interface Node {
     /// @throws IOException also if the node runs a version that does not report its clock
     ClockReading clock() throws IOException, InterruptedException;
 
-    /// Those that it manages.
-    Pools pools() throws IOException;
+    /// Returns the node's implementation of an interface that a feature defines.
+/// @throws IOException also if the node does not offer the interface, or is still starting
+<T> T api(Class<T> type) throws IOException;
 }

@@ -9,8 +9,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
-import org.carrel.server.metrics.Metrics;
 import org.carrel.cluster.Members;
+import org.carrel.cluster.legacy.LegacyHomeDigest;
 import org.carrel.cluster.membership.ClusterViews;
 import org.carrel.cluster.membership.MdnsNames;
 import org.carrel.cluster.membership.Membership;
@@ -26,6 +26,7 @@ import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.homes.HomesFeature;
+import org.carrel.server.metrics.Metrics;
 import org.carrel.session.agent.Agent;
 
 /// This node's membership: opened last, closed first. Nothing else waits for it.
@@ -35,14 +36,11 @@ final class ClusterMembership implements Members, AutoCloseable {
 
     static ClusterMembership open(
             ClusterServices.Peering side,
-            Settings settings,
-            Agent agent,
-            AppCatalog appCatalog,
-            HomesFeature homes,
-            Metrics metrics,
-            InstantSource time)
-            throws IOException {
-        Trust trust = side.trust();
+            NodeContext context, SessionServices sessions) throws IOException {
+Settings settings = context.settings;
+AppCatalog appCatalog = context.apps.catalog();
+LegacyHomeDigest homeDigest = context.extensions.find(LegacyHomeDigest.class).orElse(() -> "");
+Trust trust = side.trust();
         ClusterSettings cluster =
                 settings.cluster().named(trust.cluster().value()).asking(side.issuers());
         Membership membership = Membership.open(new Membership.Parts(
@@ -50,15 +48,15 @@ final class ClusterMembership implements Members, AutoCloseable {
                 cluster,
                 new MdnsNames(trust.derive("callsigns")),
                 Launchers.membershipDirectory(settings),
-                agent,
+                sessions.agent,
                 side.wide(),
                 () -> new Membership.Offer(
-                        settings.node().labels(), startable(appCatalog), words(trust.roles()), homes.digest()),
+                        settings.node().labels(), startable(appCatalog), words(trust.roles()), homeDigest.current()),
                 side.probes(),
                 Optional.of(engines(trust.mutual(Role.ALL))),
-                time));
+                context.time));
         side.server().claimsBy(membership);
-        measure(metrics, membership, side.wide());
+        measure(sessions.metrics, membership, side.wide());
         return new ClusterMembership(membership, trust.shutOut());
     }
 

@@ -25,7 +25,6 @@ import org.carrel.auth.Auth;
 import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.Closer;
 import org.carrel.base.audit.Audit;
-import org.carrel.server.metrics.Metrics;
 import org.carrel.cluster.DoorUrl;
 import org.carrel.cluster.Invites;
 import org.carrel.cluster.Node;
@@ -34,6 +33,7 @@ import org.carrel.cluster.Peers;
 import org.carrel.cluster.Probes;
 import org.carrel.cluster.ShutOuts;
 import org.carrel.cluster.legacy.LegacyBridge;
+import org.carrel.cluster.legacy.LegacyMetadata;
 import org.carrel.cluster.legacy.LegacyRevokedNodes;
 import org.carrel.cluster.membership.ClusterViews;
 import org.carrel.cluster.membership.Membership;
@@ -43,6 +43,7 @@ import org.carrel.cluster.rpc.ClusterSessions;
 import org.carrel.cluster.rpc.DoorProbes;
 import org.carrel.cluster.rpc.LegacyReplication;
 import org.carrel.cluster.rpc.Neighbours;
+import org.carrel.cluster.rpc.NodeProtocol;
 import org.carrel.cluster.rpc.NodeServer;
 import org.carrel.cluster.rpc.RemoteNodes;
 import org.carrel.cluster.rpc.RemoteRenewal;
@@ -70,6 +71,7 @@ import org.carrel.domain.membership.Candidate;
 import org.carrel.feature.usage.Books;
 import org.carrel.gateway.restart.Listening;
 import org.carrel.gateway.restart.Sockets;
+import org.carrel.server.metrics.Metrics;
 import org.carrel.session.Sessions;
 import org.carrel.session.access.Admission;
 import org.carrel.session.access.HandOverCodes;
@@ -80,25 +82,26 @@ import org.slf4j.LoggerFactory;
 /// The cluster as this node's parts see it, and the door by which the others see this node. Where there is no cluster
 /// key it is a cluster of one. Opened behind the agent and before the gateway.
 public final class ClusterServices implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(ClusterServices.class);
+    
     static final String COOKIES = "cookies";
 
-    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private final Closer closer = new Closer();
+final LocalNode localNode;
     final Optional<Peering> peering;
     /// each machine, this one too
     public final Nodes nodes;
     /// with the sessions of all nodes
     public final Views views;
     public final Sessions sessions;
-    final Admission admission;
+    public final Admission admission;
     final HandOverCodes codes;
     /// of this node's workloads that speak first
-    final ConnectionLimiters gates;
+    public final ConnectionLimiters gates;
     private final Settings settings;
     private final Heard heard;
     private final BooleanSupplier othersAnswer;
     /// whether a peer runs a version without the replicated store
-    final BooleanSupplier hasLegacyPeers;
+    private final BooleanSupplier hasLegacyPeers;
     private final Optional<Carrying> carrying;
 
     /// What connections to sessions need, of this node's users and of others'.
@@ -141,44 +144,19 @@ public final class ClusterServices implements AutoCloseable {
         return Optional.of(ClusterKey.open(settings.cluster().key()));
     }
 
-    /// @param trust     where there is a cluster key
-    /// @param listening the door's socket, where it is there already
-    /// @param here      what this node answers itself, whoever asks
-    static ClusterServices open(
-            Optional<Trust> trust,
-            Settings settings,
-            Optional<Listening> listening,
-            Agent agent,
-            Node here,
-            Auth auth,
-            UserStatuses statuses,
-            ReplicatedStore store,
-            LegacyBridge legacy,
-            Metrics metrics,
-            Audit audit,
-            InstantSource time)
-            throws IOException {
-        return trust.isPresent()
-                ? new ClusterServices(
-                        trust.get(),
-                        settings,
-                        listening,
-                        agent,
-                        here,
-                        auth,
-                        statuses,
-                        store,
-                        legacy,
-                        metrics,
-                        audit,
-                        time)
-                : new ClusterServices(settings, agent, here, auth);
-    }
+    /// @param listening the socket of the peer port, if it is already open
+static ClusterServices open(NodeContext node, SessionServices local, NodeProtocol protocol, Optional<Listening> listening) throws IOException {
+if (node.clusterKey.isEmpty()) return new ClusterServices(node, local, protocol);
+Trust trust = node.closer.add(Trust.open(node.clusterKey.get(), node.identity.orElseThrow(), Launchers.nodeDirectory(node.settings), node.settings.node().roles(), node.time));
+return new ClusterServices(node, local, protocol, trust, listening);
+}
 
-    /// Of a node that is alone.
-    private ClusterServices(Settings settings, Agent agent, Node here, Auth auth) {
-        this.settings = settings;
-        NodeName me = settings.node().name();
+/// Creates a cluster of one node.
+private ClusterServices(NodeContext node, SessionServices local, NodeProtocol protocol) {
+settings = node.settings;
+localNode = new LocalNode(node, local, protocol);
+Agent agent = local.agent;
+NodeName me = settings.node().name();
         peering = Optional.empty();
         carrying = Optional.empty();
         heard = _ -> {};
@@ -187,38 +165,29 @@ public final class ClusterServices implements AutoCloseable {
         views = agent;
         sessions = agent;
         admission = agent;
-        codes = auth.codes();
+        codes = node.users.auth.codes();
         gates = new ConnectionLimiters();
         nodes = name -> {
             if (!name.equals(me))
                 throw new IOException("this node is not part of a cluster, so there are no other nodes");
-            return here;
+            return localNode;
         };
     }
 
-    private ClusterServices(
-            Trust trust,
-            Settings settings,
-            Optional<Listening> listening,
-            Agent agent,
-            Node here,
-            Auth auth,
-            UserStatuses statuses,
-            ReplicatedStore store,
-            LegacyBridge legacy,
-            Metrics metrics,
-            Audit audit,
-            InstantSource time)
-            throws IOException {
-        this.settings = settings;
-        try {
+    private ClusterServices(NodeContext node, SessionServices local, NodeProtocol protocol, Trust trust, Optional<Listening> listening) throws IOException {
+settings = node.settings;
+localNode = new LocalNode(node, local, protocol);
+Agent agent = local.agent;
+ReplicatedStore store = node.store;
+LegacyBridge legacy = node.legacy;
+try {
             NodeName me = settings.node().name();
             legacy.add(new LegacyRevokedNodes(store, trust.shutOut().keepIn(store), trust.shutOut()));
-            PeerCalls calls = open(new PeerCalls(trust));
-            ClusterViews wide = open(new ClusterViews(agent));
+            PeerCalls calls = closer.add(new PeerCalls(trust));
+            ClusterViews wide = closer.add(new ClusterViews(agent));
             ScheduledExecutorService lookout = Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().daemon().name("door-lookout").factory());
-            open(lookout::shutdownNow); // its own close would wait for a name that is being looked up
+            closer.add(lookout::shutdownNow); // its own close would wait for a name that is being looked up
             Peers doors = new KnownDoors(
                     settings.cluster().web().doors(),
                     Stream.concat(settings.cluster().peers().stream(), issuers(trust).stream())
@@ -226,23 +195,23 @@ public final class ClusterServices implements AutoCloseable {
                     Membership.remembered(Launchers.membershipDirectory(settings)),
                     wide);
             Peers asGateway = () -> isGateway(trust) ? doors.doors() : List.of();
-            Neighbours neighbours = open(new Neighbours(trust.node(), wide, lookout, asGateway, calls, statuses, time));
-            NodeServer server = open(
-                    new NodeServer(new NodeServer.Parts(trust, me, here, agent, agent, store, legacy, auth.codes())));
+            Neighbours neighbours = closer.add(new Neighbours(trust.node(), wide, lookout, asGateway, calls, node.users.statuses, node.time));
+            NodeServer server = closer.add(
+                    new NodeServer(new NodeServer.Parts(trust, me, localNode, agent, agent, store, legacy, node.users.auth.codes(), protocol)));
             trust.renewBy(new RemoteRenewal(calls, doors::doors));
             Optional<JoinServer> joins = trust.issuer()
-                    .map(issuer -> new JoinServer(issuer, id -> isAlive(wide, id), () -> ownDoors(settings), audit));
+                    .map(issuer -> new JoinServer(issuer, id -> isAlive(wide, id), () -> ownDoors(settings), node.audit));
             OptionalInt descriptor =
                     listening.isPresent() ? OptionalInt.of(listening.get().descriptor()) : OptionalInt.empty();
-            Door door = open(
+            Door door = closer.add(
                     Door.open(address(settings), DoorLimits.DEFAULT, trust, agent, agent, server, joins, descriptor));
             store.joinCluster(() -> isGateway(trust));
-            StoreReplication records = open(new StoreReplication(trust.node(), lookout, doors, calls, store));
+            StoreReplication records = closer.add(new StoreReplication(trust.node(), lookout, doors, calls, store));
             LegacyReplication legacyRecords =
-                    open(new LegacyReplication(lookout, records::legacyPeers, calls, trust::roles, legacy));
+                    closer.add(new LegacyReplication(lookout, records::legacyPeers, calls, trust::roles, legacy, protocol));
             Optional<WebDoor> webDoor =
-                    settings.cluster().web().door() ? Optional.of(open(new WebDoor(door))) : Optional.empty();
-            RemoteNodes others = new RemoteNodes(calls, neighbours, wide);
+                    settings.cluster().web().door() ? Optional.of(closer.add(new WebDoor(door))) : Optional.empty();
+            RemoteNodes others = new RemoteNodes(calls, neighbours, wide, protocol);
             peering = Optional.of(new Peering(trust, wide, new DoorProbes(calls), server, joins, webDoor));
             heard = deadline -> {
                 neighbours.awaitAsked(deadline);
@@ -254,46 +223,34 @@ public final class ClusterServices implements AutoCloseable {
             hasLegacyPeers = () -> !records.legacyPeers().isEmpty();
             views = neighbours;
             sessions = new ClusterSessions(agent, neighbours, others);
-            ClusterAdmission gate = open(new ClusterAdmission(agent, neighbours, calls, statuses));
+            ClusterAdmission gate = closer.add(new ClusterAdmission(agent, neighbours, calls, node.users.statuses));
             admission = gate;
             carrying = Optional.of(new Carrying(calls, door, gate));
-            codes = new ClusterCodes(agent, auth.codes(), neighbours, calls);
+            codes = new ClusterCodes(agent, node.users.auth.codes(), neighbours, calls);
             gates = door.gates();
-            nodes = name -> name.equals(me) ? here : others.at(name);
-            bind(metrics, trust, door.counts());
+            nodes = name -> name.equals(me) ? localNode : others.at(name);
+            bind(local.metrics, trust, door.counts());
         } catch (IOException | RuntimeException failed) {
             close();
             throw failed;
         }
     }
 
-    /// To be asked before the agent is opened: where the disk or card was copied from another machine, the journal
-    /// tells of that machine's sessions and the ledger of their time, and both are laid aside.
-    static NodeIdentity identity(Settings settings) throws IOException {
+    /// Call this before the agent opens. If the disk was copied from another node, the journal lists that node's sessions, so
+/// it is moved aside.
+static NodeIdentity identity(Settings settings) throws IOException {
         NodeIdentity me = NodeIdentity.open(Launchers.nodeDirectory(settings));
         if (me.copiedFrom().isEmpty()) return me;
         NodeId other = me.copiedFrom().get();
         Path journal = Launchers.agentDirectory(settings).resolve("journal");
         if (Files.exists(journal)) Files.move(journal, journal.resolveSibling("journal.of-" + other));
-        Path ledger = Launchers.ledgerDirectory(settings);
-        Path aside = ledger.resolve("ledger.of-" + other);
-        if (Books.layAside(ledger, aside))
-            log.warn(
-                    "this disk appears to be a copy of another node's disk. Carrel moved the copied usage"
-                            + " ledger to a separate directory to avoid counting the same usage twice. If the disk"
-                            + " was moved here rather than copied, stop Carrel and move the ledger files back to"
-                            + " their original directory. current_directory={} original_directory={}",
-                    aside,
-                    ledger);
         return me;
     }
 
-    static Trust trust(ClusterKey key, NodeIdentity me, Settings settings, InstantSource time) throws IOException {
-        return Trust.open(
-                key, me, Launchers.nodeDirectory(settings), settings.node().roles(), time);
-    }
+    /// Keeps one kind of record in step with the node metadata, where earlier versions store it. Only gateways do this.
+public void reconcileLegacyMetadata(LegacyMetadata.Part part) { if (isGateway()) closer.add(new LegacyMetadata(List.of(part), views, hasLegacyPeers)); }
 
-    /// Whether there are other nodes that this one may become a member with.
+/// Whether there are other nodes that this one may become a member with.
     boolean othersAnswer() {
         return othersAnswer.getAsBoolean();
     }
@@ -304,12 +261,12 @@ public final class ClusterServices implements AutoCloseable {
         heard.await(System.nanoTime() + patience.toNanos());
     }
 
-    Optional<Trust> trust() {
+    public Optional<Trust> trust() {
         return peering.map(Peering::trust);
     }
 
     /// Those of its certificate; alone those of the settings.
-    Set<Role> roles() {
+    public Set<Role> roles() {
         return trust().map(Trust::roles).orElse(settings.node().roles());
     }
 
@@ -430,7 +387,7 @@ public final class ClusterServices implements AutoCloseable {
         if (carrying.isEmpty()) return;
         Carrying stays = carrying.get();
         stays.door().leave();
-        opened.removeAll(List.of(stays.calls(), stays.door(), stays.admission()));
+        List.of(stays.calls(), stays.door(), stays.admission()).forEach(closer::release);
     }
 
     void closeRest() {
@@ -441,15 +398,5 @@ public final class ClusterServices implements AutoCloseable {
         left.calls().close();
     }
 
-    private <T extends AutoCloseable> T open(T part) {
-        opened.push(part);
-        return part;
-    }
-
-    @Override
-    public void close() {
-        Closer failures = new Closer("closing");
-        while (!opened.isEmpty()) failures.run(opened.pop()::close);
-        failures.report();
-    }
+@Override public void close() { closer.close(); }
 }

@@ -95,7 +95,7 @@ public final class KindRegistry {
     }
 
     /// Whether its kind is reached through a port of its own.
-    boolean hasFront(App app) {
+    public boolean hasFront(App app) {
         KindDriver kind = kinds.get(app.kind());
         return kind != null && kind.greeting().isPresent();
     }
@@ -115,7 +115,7 @@ public final class KindRegistry {
     /// How sessions of a kind are addressed. An adopted session's kind may be gone from the program: it is carried
     /// plainly.
     /// Whether its sessions can be started before their users are known.
-    boolean warms(App app) {
+    public boolean warms(App app) {
         return traits().has(app.kind(), KindTrait.STARTS_FOR_ANYBODY)
                 && !keepsFiles(app)
                 && app.launching().container().stream()
@@ -123,7 +123,7 @@ public final class KindRegistry {
                         .noneMatch(Container.Volume::isPersonal);
     }
 
-    ProxyRules rules(KindId id) {
+    public ProxyRules rules(KindId id) {
         KindDriver kind = kinds.get(id);
         return kind == null ? ProxyRules.PLAIN : kind.rules();
     }

@@ -22,7 +22,7 @@ import org.carrel.gateway.tls.ListenerCertificate;
 import org.carrel.launch.Launcher;
 
 /// What the parts of a server are told, as the settings have it.
-record SettingsMapping(Settings settings) {
+public record SettingsMapping(Settings settings) {
     AgentSettings agent(Launcher launcher) {
         AgentSettings usual = AgentSettings.of(
                 settings.node().name(),
@@ -99,7 +99,7 @@ record SettingsMapping(Settings settings) {
     }
 
     /// The names this program answers for: the configured ones, localhost and the machine's own addresses.
-    Addresses addresses() throws IOException {
+    public Addresses addresses() throws IOException {
         Set<String> hosts = new HashSet<>(settings.hosts());
         hosts.add("localhost");
         for (NetworkInterface network : NetworkInterface.networkInterfaces().toList())

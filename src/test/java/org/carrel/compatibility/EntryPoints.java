@@ -21,15 +21,16 @@ import java.util.function.Supplier;
 import org.carrel.base.json.Json;
 import org.carrel.cli.CarrelCommand;
 import org.carrel.cli.CommandEnvironment;
+import org.carrel.cluster.rpc.NodeCall;
 import org.carrel.config.Configuration;
 import org.carrel.main.Main;
-import org.carrel.web.rest.ApiServer;
 import org.carrel.server.KindRegistry;
+import org.carrel.support.FullProtocol;
+import org.carrel.web.rest.ApiServer;
 
 /// The only class of this package that refers to the program's classes. If one of them moves or is renamed, follow it
 /// here. The recordings stay as they are.
 final class EntryPoints {
-    private static final String NODE_CALLS = "org.carrel.cluster.rpc.NodeCalls";
     private static final String POOL_MESSAGES = "org.carrel.feature.pools.service.PoolWords";
     private static final String POOL_RESPONSE = POOL_MESSAGES + "$Told";
     private static final String JOIN_REQUEST = "org.carrel.cluster.transport.JoinWords$Join";
@@ -96,21 +97,19 @@ final class EntryPoints {
     }
 
     static List<Call> nodeCalls() throws ReflectiveOperationException {
-        Method all = Class.forName(NODE_CALLS).getDeclaredMethod("all");
-        all.setAccessible(true);
         List<Call> calls = new ArrayList<>();
-        for (Object call : (Collection<?>) all.invoke(null)) {
-            String path = (String) component(call, "path");
+        for (NodeCall<?, ?> call : FullProtocol.PROTOCOL.calls()) {
+            String path = call.path();
             // The pool call declares a plain JSON tree as its response, and fills the tree with its own mapper.
             Message response = path.equals("/v1/pools")
                     ? new Message(
                             Class.forName(POOL_RESPONSE), (ObjectMapper) constant(Class.forName(POOL_MESSAGES), "JSON"))
-                    : message((Class<?>) component(call, "answer"));
+                    : message(call.answer());
             calls.add(new Call(
                     path,
-                    roles(component(call, "asks")),
-                    roles(component(call, "answers")),
-                    message((Class<?>) component(call, "question")),
+                    roles(call.asks()),
+                    roles(call.answers()),
+                    message(call.question()),
                     response));
         }
         return calls;
@@ -144,9 +143,4 @@ final class EntryPoints {
         return field.get(null);
     }
 
-    private static Object component(Object record, String name) throws ReflectiveOperationException {
-        Method accessor = record.getClass().getDeclaredMethod(name);
-        accessor.setAccessible(true);
-        return accessor.invoke(record);
-    }
 }

@@ -8,11 +8,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.cluster.trust.NodeIdentity;
 import org.carrel.config.Configuration;
 import org.carrel.config.Configuration.Loaded;
 import org.carrel.config.Settings;
 import org.carrel.domain.machine.NodeId;
-import org.carrel.cluster.trust.NodeIdentity;
+import org.carrel.feature.usage.UsageLedger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,13 +57,13 @@ class CopiedCardTest {
         bring(settings);
         Path ledger = Files.createDirectories(Launchers.ledgerDirectory(settings));
         for (String file : List.of("ledger.db", "ledger.db-wal")) Files.writeString(ledger.resolve(file), file);
-        ClusterServices.identity(settings);
+        UsageLedger.moveCopyAside(settings, ClusterServices.identity(settings));
         Path aside = ledger.resolve("ledger.of-" + OTHER);
         assertThat(ledger).isDirectoryNotContaining("glob:**.db*");
         for (String file : List.of("ledger.db", "ledger.db-wal"))
             assertThat(aside.resolve(file)).hasContent(file);
         Files.writeString(ledger.resolve("ledger.db"), "its own");
-        ClusterServices.identity(settings);
+        UsageLedger.moveCopyAside(settings, ClusterServices.identity(settings));
         assertThat(ledger.resolve("ledger.db")).hasContent("its own");
     }
 

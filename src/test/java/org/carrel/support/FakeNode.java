@@ -4,6 +4,10 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.auth.identity.FileUsers;
+import org.carrel.base.audit.AuditLine;
+import org.carrel.base.audit.AuditQuery;
+import org.carrel.cluster.Node;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.ClockReading;
 import org.carrel.domain.node.Metadata;
@@ -14,28 +18,26 @@ import org.carrel.domain.session.HistoryQuery;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.sharing.SharingChange;
-import org.carrel.feature.usage.model.MachineFacts;
-import org.carrel.feature.usage.model.MachinePeriods.Ran;
-import org.carrel.feature.usage.api.Tally;
-import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
-import org.carrel.base.audit.AuditLine;
-import org.carrel.base.audit.AuditQuery;
 import org.carrel.feature.backup.service.BackupDesk;
-import org.carrel.session.agent.Connections;
-import org.carrel.auth.identity.FileUsers;
+import org.carrel.feature.fronts.service.NodeConnections;
 import org.carrel.feature.homes.service.HomeDesk;
-import org.carrel.cluster.Node;
+import org.carrel.feature.homes.service.ReplicaDesk;
 import org.carrel.feature.pools.service.Pools;
 import org.carrel.feature.publishing.service.PublishDesk;
-import org.carrel.feature.homes.service.ReplicaDesk;
+import org.carrel.feature.usage.NodeLedger;
+import org.carrel.feature.usage.api.Tally;
+import org.carrel.feature.usage.api.UsageQuery;
+import org.carrel.feature.usage.model.MachineFacts;
+import org.carrel.feature.usage.model.MachinePeriods.Ran;
 import org.carrel.session.ServiceStatus;
-import org.carrel.session.sharing.SharingAnswer;
 import org.carrel.session.WrittenFiles;
+import org.carrel.session.agent.Connections;
+import org.carrel.session.sharing.SharingAnswer;
 
 /// A node that answers nothing but what a test overrides.
-public class FakeNode implements Node {
+public class FakeNode implements Node, NodeLedger, NodeConnections {
     private static IOException silent() {
         return new IOException("silent");
     }
@@ -111,32 +113,28 @@ public class FakeNode implements Node {
     }
 
     @Override
-    public List<Tally.Line> usage(UsageQuery query) throws IOException, InterruptedException {
+    public List<Tally.Line> tally(UsageQuery query) throws IOException, InterruptedException {
         throw silent();
     }
 
     @Override
-    public MachineFacts rentedMachines(Instant from, Instant until, List<Ran> told)
+    public MachineFacts machines(Instant from, Instant until, List<Ran> told)
             throws IOException, InterruptedException {
         throw silent();
     }
 
-    @Override
     public HomeDesk homes() throws IOException {
         throw silent();
     }
 
-    @Override
     public ReplicaDesk replicas() throws IOException {
         throw silent();
     }
 
-    @Override
     public BackupDesk backup() throws IOException {
         throw silent();
     }
 
-    @Override
     public PublishDesk publishing() throws IOException {
         throw silent();
     }
@@ -156,8 +154,15 @@ public class FakeNode implements Node {
         throw silent();
     }
 
-    @Override
     public Pools pools() throws IOException {
         throw silent();
     }
+
+@Override public <T> T api(Class<T> type) throws IOException {
+if (type == HomeDesk.class) return type.cast(homes());
+if (type == ReplicaDesk.class) return type.cast(replicas());
+if (type == BackupDesk.class) return type.cast(backup());
+if (type == PublishDesk.class) return type.cast(publishing());
+return type.cast(type == Pools.class ? pools() : this);
+}
 }

@@ -34,12 +34,12 @@ public final class LegacyReplication implements AutoCloseable {
             Peers legacyPeers,
             PeerCalls calls,
             Supplier<Set<Role>> roles,
-            LegacyBridge bridge) {
+            LegacyBridge bridge, NodeProtocol protocol) {
         this.legacyPeers = legacyPeers;
         this.calls = calls;
         for (LegacyCall<?, ?> call : bridge.calls()) {
             if (call.poll().isEmpty()) continue;
-            NodeCall<?, ?> row = NodeCalls.of(call.path()).orElseThrow();
+            NodeCall<?, ?> row = protocol.find(call.path()).orElseThrow();
             Peers peers = () -> Collections.disjoint(row.asks(), roles.get()) ? List.of() : legacyPeers.doors();
             EachDoor followers = new EachDoor(
                     call.path(), lookout, peers, calls.reachability(), peer -> follow(peer, row, call), _ -> {});

@@ -17,11 +17,20 @@ import org.carrel.cluster.trust.Role;
 /// @param question its JSON
 /// @param answer   its JSON
 /// @param handler  on the side that is asked
-record NodeCall<Q, A>(
+public record NodeCall<Q, A>(
         String path, Set<Role> asks, Set<Role> answers, Class<Q> question, Class<A> answer, Handler<Q, A> handler) {
+public static final Set<Role> GATEWAYS = Set.of(Role.GATEWAY);
+public static final Set<Role> AGENTS = Set.of(Role.AGENT);
+public static final Set<Role> ANY = Role.ALL;
+
+/// Declares a call that only earlier versions make. The `LegacyCall` with the same path handles it.
+public static <Q, A> NodeCall<Q, A> legacy(String path, Set<Role> callers, Set<Role> responders, Class<Q> request, Class<A> response) {
+return new NodeCall<>(path, callers, responders, request, response, (server, peer, body) -> server.legacy(path, peer, body));
+}
+
 
     /// Runs on a virtual thread and may block.
-    interface Handler<Q, A> {
+    public interface Handler<Q, A> {
         /// @throws IllegalArgumentException when the question makes no sense; who asks is told
         A answer(NodeServer here, Peer peer, Q asked) throws IOException, InterruptedException;
     }

@@ -1,9 +1,15 @@
 package org.carrel.cluster.rpc;
 
+import static org.carrel.cluster.rpc.NodeCall.AGENTS;
+import static org.carrel.cluster.rpc.NodeCall.ANY;
+import static org.carrel.cluster.rpc.NodeCall.GATEWAYS;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -29,17 +35,13 @@ import org.carrel.feature.publishing.service.PublishWords;
 import org.carrel.feature.usage.UsageWords;
 import org.carrel.web.api.ClaimInfo;
 
-/// All that a node may want of another: the one table of it. Protocol `carrel-api/1`, a POST with JSON both ways.
+/// The core's calls between nodes. Features add their own calls to the [NodeProtocol].
 ///
-/// A gateway speaks for users, so whatever is done in a user's or an administrator's name is asked by gateways only. An
-/// agent asks for what it needs to keep sessions and homes. What is told of sign-outs and tokens is believed of every
-/// user, so only gateways are heard; of its own sessions any node may tell: one that runs none any more leads its last
-/// ones to their end.
-public final class NodeCalls {
-    private static final Map<String, NodeCall<?, ?>> BY_PATH = new LinkedHashMap<>();
-    private static final Set<Role> GATEWAYS = Set.of(Role.GATEWAY);
-    private static final Set<Role> AGENTS = Set.of(Role.AGENT);
-    private static final Set<Role> ANY = Role.ALL;
+/// Only gateways may make calls on behalf of a user or an administrator. Agents may make the calls that they need to run
+/// sessions. Sign-outs and tokens affect every user, so they are accepted only from gateways. Any node may report its own
+/// sessions, because a node that has lost the agent role still runs its remaining sessions until they end.
+final class NodeCalls {
+    private static final List<NodeCall<?, ?>> ALL = new ArrayList<>();
 
     // sessions
 
@@ -87,31 +89,10 @@ public final class NodeCalls {
             "/v1/metadata", GATEWAYS, ANY, Words.ChangeMetadata.class, Words.MetadataNow.class, NodeServer::metadata);
     static final NodeCall<Words.AskService, Words.ServiceNow> SERVICE =
             row("/v1/service", GATEWAYS, ANY, Words.AskService.class, Words.ServiceNow.class, NodeServer::service);
-    static final NodeCall<Nothing, ConnectionWords.Answer> CONNECTIONS =
-            row("/v1/connections", GATEWAYS, ANY, Nothing.class, ConnectionWords.Answer.class, NodeServer::connections);
-    static final NodeCall<ConnectionWords.End, ConnectionWords.Ended> END_CONNECTION = row(
-            "/v1/end-connection",
-            GATEWAYS,
-            ANY,
-            ConnectionWords.End.class,
-            ConnectionWords.Ended.class,
-            NodeServer::endConnection);
     static final NodeCall<HistoryWords.Ask, HistoryWords.Found> HISTORY =
             row("/v1/history", GATEWAYS, ANY, HistoryWords.Ask.class, HistoryWords.Found.class, NodeServer::history);
     static final NodeCall<AuditWords.Ask, AuditWords.Found> AUDIT =
             row("/v1/audit", GATEWAYS, ANY, AuditWords.Ask.class, AuditWords.Found.class, NodeServer::audit);
-    static final NodeCall<UsageWords.Ask, UsageWords.Lines> USAGE =
-            row("/v1/usage", GATEWAYS, ANY, UsageWords.Ask.class, UsageWords.Lines.class, NodeServer::usage);
-    static final NodeCall<UsageWords.Know, UsageWords.Facts> RENTED_MACHINES = row(
-            "/v1/rented-machines",
-            GATEWAYS,
-            ANY,
-            UsageWords.Know.class,
-            UsageWords.Facts.class,
-            NodeServer::rentedMachines);
-    /// where a pool's machines are decides where users are led
-    public static final NodeCall<PoolWords.Ask, JsonNode> POOLS =
-            row("/v1/pools", GATEWAYS, GATEWAYS, PoolWords.Ask.class, JsonNode.class, NodeServer::pools);
 
     // shared state
     /// each record type decides which of its records an agent may send and receive
@@ -144,130 +125,14 @@ public final class NodeCalls {
     static final NodeCall<Words.AskAccount, Words.AccountNow> ACCOUNT = row(
             "/v1/users/account", GATEWAYS, ANY, Words.AskAccount.class, Words.AccountNow.class, NodeServer::account);
 
-    /// what an administrator announced to all users: shown by gateways
-    static final NodeCall<LegacyNotice.Request, LegacyNotice.Response> NOTICE =
-            legacy(LegacyNotice.PATH, GATEWAYS, GATEWAYS, LegacyNotice.Request.class, LegacyNotice.Response.class);
 
-    /// planned at gateways; agents make sessions ready for them
-    static final NodeCall<LegacyCourses.Request, LegacyCourses.Response> COURSES =
-            legacy(LegacyCourses.PATH, ANY, GATEWAYS, LegacyCourses.Request.class, LegacyCourses.Response.class);
 
-    // published apps: gateways say what there is, and any node may have its files
-    static final NodeCall<LegacyApps.AskChanges, LegacyApps.Changes> PUBLISHED_CHANGES =
-            legacy(LegacyApps.CHANGES, ANY, GATEWAYS, LegacyApps.AskChanges.class, LegacyApps.Changes.class);
-    static final NodeCall<LegacyApp, LegacyApps.Received> PUBLISHED_LEARN =
-            legacy(LegacyApps.LEARN, GATEWAYS, ANY, LegacyApp.class, LegacyApps.Received.class);
-    /// replaced by `PUBLISHED_START_BUILD`
-    public static final NodeCall<LegacyApp.Build, PublishWords.Objection> PUBLISHED_BUILD = row(
-            "/v1/published/build",
-            GATEWAYS,
-            AGENTS,
-            LegacyApp.Build.class,
-            PublishWords.Objection.class,
-            PublishWords::legacyBuild);
-    public static final NodeCall<PublishWords.Build, PublishWords.Objection> PUBLISHED_START_BUILD = row(
-            "/v1/published/start-build",
-            GATEWAYS,
-            AGENTS,
-            PublishWords.Build.class,
-            PublishWords.Objection.class,
-            PublishWords::build);
-    public static final NodeCall<PublishWords.AskStatus, PublishWords.MaybeStatus> PUBLISHED_STATUS = row(
-            "/v1/published/status",
-            GATEWAYS,
-            AGENTS,
-            PublishWords.AskStatus.class,
-            PublishWords.MaybeStatus.class,
-            PublishWords::status);
-    public static final NodeCall<PublishWords.AskArchive, PublishWords.MaybePiece> PUBLISHED_PIECE = row(
-            "/v1/published/piece",
-            ANY,
-            ANY,
-            PublishWords.AskArchive.class,
-            PublishWords.MaybePiece.class,
-            PublishWords::piece);
-    public static final NodeCall<Release, PublishWords.Held> PUBLISHED_HOLD =
-            row("/v1/published/hold", AGENTS, ANY, Release.class, PublishWords.Held.class, PublishWords::hold);
 
-    // users' homes
 
-    static final NodeCall<LegacyHomes.Request, LegacyHomes.Book> HOME_BOOK =
-            legacy(LegacyHomes.PATH, ANY, ANY, LegacyHomes.Request.class, LegacyHomes.Book.class);
-    public static final NodeCall<Nothing, HomeWords.Book> HOME_LOCATIONS =
-            row("/v1/home/locations", ANY, ANY, Nothing.class, HomeWords.Book.class, NodeServer::homeBook);
-    public static final NodeCall<HomeWords.Fetch, HomeWords.MaybeMove> HOME_FETCH = row(
-            "/v1/home/fetch",
-            GATEWAYS,
-            AGENTS,
-            HomeWords.Fetch.class,
-            HomeWords.MaybeMove.class,
-            NodeServer::homeFetch);
-    public static final NodeCall<HomeWords.OfUser, HomeWords.MaybeMove> HOME_LATEST = row(
-            "/v1/home/latest",
-            GATEWAYS,
-            ANY,
-            HomeWords.OfUser.class,
-            HomeWords.MaybeMove.class,
-            NodeServer::homeLatest);
-    /// by the machine that becomes somebody's home, of the one that was it
-    public static final NodeCall<HomeWords.Open, HomeWords.Opened> HOME_OPEN =
-            row("/v1/home/open", AGENTS, ANY, HomeWords.Open.class, HomeWords.Opened.class, NodeServer::homeOpen);
-    public static final NodeCall<HomeWords.AskPiece, HomeWords.Piece> HOME_PIECE =
-            row("/v1/home/piece", AGENTS, ANY, HomeWords.AskPiece.class, HomeWords.Piece.class, NodeServer::homePiece);
-    public static final NodeCall<HomeWords.Cancel, Nothing> HOME_CANCEL =
-            row("/v1/home/cancel", AGENTS, ANY, HomeWords.Cancel.class, Nothing.class, NodeServer::homeCancel);
-    public static final NodeCall<HomeWords.Line, Nothing> HOME_ARRIVED =
-            row("/v1/home/arrived", AGENTS, ANY, HomeWords.Line.class, Nothing.class, NodeServer::homeArrived);
 
-    // replicas of homes
 
-    public static final NodeCall<Nothing, ReplicaWords.Kept> REPLICAS =
-            row("/v1/replica/kept", ANY, ANY, Nothing.class, ReplicaWords.Kept.class, NodeServer::replicas);
-    /// by a home's machine, of one that may run sessions of its user too
-    public static final NodeCall<ReplicaWords.Receive, ReplicaWords.Receiving> REPLICA_RECEIVE = row(
-            "/v1/replica/receive",
-            AGENTS,
-            AGENTS,
-            ReplicaWords.Receive.class,
-            ReplicaWords.Receiving.class,
-            NodeServer::replicaReceive);
-    public static final NodeCall<ReplicaWords.Write, Nothing> REPLICA_WRITE =
-            row("/v1/replica/write", AGENTS, AGENTS, ReplicaWords.Write.class, Nothing.class, NodeServer::replicaWrite);
-    public static final NodeCall<ReplicaWords.Read, ReplicaWords.Piece> REPLICA_READ = row(
-            "/v1/replica/read",
-            AGENTS,
-            AGENTS,
-            ReplicaWords.Read.class,
-            ReplicaWords.Piece.class,
-            NodeServer::replicaRead);
-    public static final NodeCall<HomeWords.OfUser, ReplicaWords.Restored> REPLICA_RESTORE = row(
-            "/v1/replica/restore",
-            GATEWAYS,
-            AGENTS,
-            HomeWords.OfUser.class,
-            ReplicaWords.Restored.class,
-            NodeServer::replicaRestore);
-    public static final NodeCall<HomeWords.OfUser, ReplicaWords.Restored> REPLICA_RECOVER = row(
-            "/v1/replica/recover",
-            AGENTS,
-            AGENTS,
-            HomeWords.OfUser.class,
-            ReplicaWords.Restored.class,
-            NodeServer::replicaRecover);
 
-    // backups: a gateway is told everything of this machine but the cluster's key
 
-    public static final NodeCall<Nothing, BackupWords.Content> BACKUP_CONTENT =
-            row("/v1/backup/content", GATEWAYS, ANY, Nothing.class, BackupWords.Content.class, NodeServer::backup);
-    public static final NodeCall<BackupWords.Open, BackupWords.Opened> BACKUP_OPEN = row(
-            "/v1/backup/open", GATEWAYS, ANY, BackupWords.Open.class, BackupWords.Opened.class, NodeServer::backupOpen);
-    public static final NodeCall<BackupWords.AskPiece, BackupWords.Piece> BACKUP_PIECE = row(
-            "/v1/backup/piece",
-            GATEWAYS,
-            ANY,
-            BackupWords.AskPiece.class,
-            BackupWords.Piece.class,
-            NodeServer::backupPiece);
 
     // the cluster itself
 
@@ -282,25 +147,15 @@ public final class NodeCalls {
 
     private NodeCalls() {}
 
-    private static <Q, A> NodeCall<Q, A> row(
-            String path, Set<Role> asks, Set<Role> answers, Class<Q> question, Class<A> answer, Handler<Q, A> handler) {
-        NodeCall<Q, A> call = new NodeCall<>(path, asks, answers, question, answer, handler);
-        BY_PATH.put(path, call);
-        return call;
-    }
+private static <Q, A> NodeCall<Q, A> row(String path, Set<Role> callers, Set<Role> responders, Class<Q> request, Class<A> response, Handler<Q, A> handler) {
+return listed(new NodeCall<>(path, callers, responders, request, response, handler));
+}
 
-    /// A call that only earlier versions make. The package `legacy` answers it.
-    private static <Q, A> NodeCall<Q, A> legacy(
-            String path, Set<Role> asks, Set<Role> answers, Class<Q> question, Class<A> answer) {
-        return row(path, asks, answers, question, answer, (here, peer, asked) -> here.legacy(path, peer, asked));
-    }
+private static <Q, A> NodeCall<Q, A> legacy(String path, Set<Role> callers, Set<Role> responders, Class<Q> request, Class<A> response) {
+return listed(NodeCall.legacy(path, callers, responders, request, response));
+}
 
-    /// @return empty when there is no such call
-    static Optional<NodeCall<?, ?>> of(String path) {
-        return Optional.ofNullable(BY_PATH.get(path));
-    }
+private static <Q, A> NodeCall<Q, A> listed(NodeCall<Q, A> call) { ALL.add(call); return call; }
 
-    static Collection<NodeCall<?, ?>> all() {
-        return Collections.unmodifiableCollection(BY_PATH.values());
-    }
+static List<NodeCall<?, ?>> all() { return List.copyOf(ALL); }
 }

@@ -77,7 +77,7 @@ public final class NodeServer implements Calls, AutoCloseable {
             Admission admission,
             ReplicatedStore store,
             LegacyBridge legacy,
-            HandOverCodes codes) {}
+            HandOverCodes codes, NodeProtocol protocol) {}
 
     public NodeServer(Parts parts) {
         this.parts = parts;
@@ -92,7 +92,7 @@ public final class NodeServer implements Calls, AutoCloseable {
 
     @Override
     public Optional<Call> find(String path) {
-        return NodeCalls.of(path).map(call -> call.at(this));
+        return parts.protocol().find(path).map(call -> call.at(this));
     }
 
     PlaceWords.Answer place(Peer peer, PlaceWords.Call asked) throws IOException, InterruptedException {
@@ -144,14 +144,6 @@ public final class NodeServer implements Calls, AutoCloseable {
         return Words.ServiceNow.of(node.service(new AppId(asked.app()), asked.from()));
     }
 
-    ConnectionWords.Answer connections(Peer peer, Nothing asked) throws IOException, InterruptedException {
-        return ConnectionWords.Answer.of(node.connections());
-    }
-
-    ConnectionWords.Ended endConnection(Peer peer, ConnectionWords.End asked) throws IOException, InterruptedException {
-        return new ConnectionWords.Ended(node.endConnection(asked.pid()));
-    }
-
     Words.FileUsersNow fileUsers(Peer peer, Words.AskFileUsers asked) throws IOException, InterruptedException {
         FileUsers now = node.fileUsers(asked.digest());
         return new Words.FileUsersNow(now.digest(), now.users());
@@ -172,108 +164,6 @@ public final class NodeServer implements Calls, AutoCloseable {
 
     AuditWords.Found audit(Peer peer, AuditWords.Ask asked) throws IOException, InterruptedException {
         return AuditWords.Found.of(node.audit(asked.query()));
-    }
-
-    UsageWords.Lines usage(Peer peer, UsageWords.Ask asked) throws IOException, InterruptedException {
-        return new UsageWords.Lines(node.usage(asked.query()));
-    }
-
-    UsageWords.Facts rentedMachines(Peer peer, UsageWords.Know asked) throws IOException, InterruptedException {
-        return UsageWords.Facts.of(node.rentedMachines(asked.from(), asked.until(), asked.told()));
-    }
-
-    JsonNode pools(Peer peer, PoolWords.Ask asked) throws IOException, InterruptedException {
-        return PoolWords.answer(node.pools(), asked);
-    }
-
-    HomeWords.Book homeBook(Peer peer, Nothing asked) throws IOException, InterruptedException {
-        return HomeWords.Book.of(homes().book());
-    }
-
-    HomeWords.MaybeMove homeFetch(Peer peer, HomeWords.Fetch asked) throws IOException, InterruptedException {
-        return HomeWords.MaybeMove.of(homes().fetch(Owner.parse(asked.user()), asked.files()));
-    }
-
-    HomeWords.MaybeMove homeLatest(Peer peer, HomeWords.OfUser asked) throws IOException, InterruptedException {
-        return HomeWords.MaybeMove.of(homes().latest(Owner.parse(asked.user())));
-    }
-
-    HomeWords.Opened homeOpen(Peer peer, HomeWords.Open asked) throws IOException, InterruptedException {
-        return HomeWords.Opened.of(homes().open(Owner.parse(asked.user()), new NodeName(asked.to())));
-    }
-
-    HomeWords.Piece homePiece(Peer peer, HomeWords.AskPiece asked) throws InterruptedException {
-        return HomeWords.Piece.of(homes(), asked);
-    }
-
-    Nothing homeCancel(Peer peer, HomeWords.Cancel asked) throws IOException, InterruptedException {
-        homes().cancel(asked.parcel());
-        return new Nothing();
-    }
-
-    Nothing homeArrived(Peer peer, HomeWords.Line asked) throws IOException, InterruptedException {
-        homes().arrived(Owner.parse(asked.user()), asked.entry());
-        return new Nothing();
-    }
-
-    private HomeDesk homes() {
-        try {
-            return node.homes();
-        } catch (IOException shared) {
-            throw new IllegalArgumentException(shared.getMessage(), shared);
-        }
-    }
-
-    ReplicaWords.Kept replicas(Peer peer, Nothing asked) throws InterruptedException {
-        return replicas(desk -> ReplicaWords.Kept.of(desk.kept()));
-    }
-
-    ReplicaWords.Receiving replicaReceive(Peer peer, ReplicaWords.Receive asked) throws InterruptedException {
-        return replicas(desk -> ReplicaWords.Receiving.of(desk.receive(asked.offer(), peer.node())));
-    }
-
-    Nothing replicaWrite(Peer peer, ReplicaWords.Write asked) throws InterruptedException {
-        return replicas(desk -> {
-            desk.write(asked.transfer(), asked.bytes());
-            return new Nothing();
-        });
-    }
-
-    ReplicaWords.Piece replicaRead(Peer peer, ReplicaWords.Read asked) throws InterruptedException {
-        return replicas(desk -> ReplicaWords.Piece.of(desk, asked));
-    }
-
-    ReplicaWords.Restored replicaRestore(Peer peer, HomeWords.OfUser asked) throws InterruptedException {
-        return replicas(desk -> ReplicaWords.Restored.of(desk.restore(Owner.parse(asked.user()))));
-    }
-
-    ReplicaWords.Restored replicaRecover(Peer peer, HomeWords.OfUser asked) throws InterruptedException {
-        return replicas(desk -> ReplicaWords.Restored.of(desk.recover(Owner.parse(asked.user()), peer.node())));
-    }
-
-    private interface OfReplicas<T> {
-        T ask(ReplicaDesk desk) throws IOException, InterruptedException;
-    }
-
-    /// A node without replicas, a full disk or an ended transfer is no fault of this program: who asks is told.
-    private <T> T replicas(OfReplicas<T> question) throws InterruptedException {
-        try {
-            return question.ask(node.replicas());
-        } catch (IOException failed) {
-            throw new IllegalArgumentException(String.valueOf(failed.getMessage()), failed);
-        }
-    }
-
-    BackupWords.Content backup(Peer peer, Nothing asked) throws IOException, InterruptedException {
-        return BackupWords.Content.of(node.backup().content());
-    }
-
-    BackupWords.Opened backupOpen(Peer peer, BackupWords.Open asked) throws InterruptedException {
-        return BackupWords.Opened.of(node, asked);
-    }
-
-    BackupWords.Piece backupPiece(Peer peer, BackupWords.AskPiece asked) throws InterruptedException {
-        return BackupWords.Piece.of(node, asked);
     }
 
     Admitted admit(Peer peer, Words.Admit asked) throws InterruptedException {
@@ -352,9 +242,8 @@ public final class NodeServer implements Calls, AutoCloseable {
                 asked);
     }
 
-    public PublishDesk publishing() throws IOException {
-        return node.publishing();
-    }
+    /// Returns this node's implementation of a feature's interface, for the feature's call handlers.
+public <T> T api(Class<T> type) throws IOException { return node.api(type); }
 
     MaybeText promise(Peer peer, Words.Promise asked) throws IOException, InterruptedException {
         SessionId session = new SessionId(asked.session());

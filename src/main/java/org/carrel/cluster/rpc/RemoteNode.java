@@ -52,17 +52,16 @@ public final class RemoteNode implements Node {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
     /// Longer than any placement waits for one; it asks again.
     private static final Duration PLACE_PATIENCE = Duration.ofSeconds(3);
-    /// the end of a process takes some seconds where it isn't polite
-    private static final Duration END_PATIENCE = Duration.ofSeconds(15);
+    private static final Duration USERS_FILE_TIMEOUT = Duration.ofSeconds(15);
+private static final Duration LEDGER_PATIENCE = Duration.ofSeconds(10);
 
-    private static final Duration LEDGER_PATIENCE = Duration.ofSeconds(10);
-
-    private final PeerCalls calls;
+    private final NodeProtocol protocol;
+private final PeerCalls calls;
     private final Neighbours neighbours;
     private final SocketAddress door;
 
     /// @param neighbours told of sessions that are heard of on the way
-    public RemoteNode(PeerCalls calls, Neighbours neighbours, SocketAddress door) {
+    public RemoteNode(NodeProtocol protocol, PeerCalls calls, Neighbours neighbours, SocketAddress door) { this.protocol = protocol;
         this.calls = calls;
         this.neighbours = neighbours;
         this.door = door;
@@ -166,17 +165,6 @@ public final class RemoteNode implements Node {
     }
 
     @Override
-    public Connections connections() throws IOException, InterruptedException {
-        return ask(NodeCalls.CONNECTIONS, new Words.Nothing(), PATIENCE, ConnectionWords.Answer::connections);
-    }
-
-    @Override
-    public boolean endConnection(long pid) throws IOException, InterruptedException {
-        return call(NodeCalls.END_CONNECTION, new ConnectionWords.End(pid), END_PATIENCE)
-                .found();
-    }
-
-    @Override
     public List<Session> history(HistoryQuery query) throws IOException, InterruptedException {
         return ask(NodeCalls.HISTORY, HistoryWords.Ask.of(query), LEDGER_PATIENCE, HistoryWords.Found::sessions);
     }
@@ -187,43 +175,8 @@ public final class RemoteNode implements Node {
     }
 
     @Override
-    public List<Tally.Line> usage(UsageQuery query) throws IOException, InterruptedException {
-        return call(NodeCalls.USAGE, UsageWords.Ask.of(query), LEDGER_PATIENCE).lines();
-    }
-
-    @Override
-    public MachineFacts rentedMachines(Instant from, Instant until, List<Ran> told)
-            throws IOException, InterruptedException {
-        return ask(
-                NodeCalls.RENTED_MACHINES,
-                new UsageWords.Know(from, until, told),
-                LEDGER_PATIENCE,
-                UsageWords.Facts::facts);
-    }
-
-    @Override
-    public HomeDesk homes() {
-        return new RemoteHomes(this);
-    }
-
-    @Override
-    public ReplicaDesk replicas() {
-        return new RemoteReplicas(this);
-    }
-
-    @Override
-    public BackupDesk backup() {
-        return new RemoteBackup(this);
-    }
-
-    @Override
-    public PublishDesk publishing() {
-        return new RemotePublishing(this);
-    }
-
-    @Override
     public FileUsers fileUsers(String known) throws IOException, InterruptedException {
-        Words.FileUsersNow now = call(NodeCalls.FILE_USERS, new Words.AskFileUsers(known), END_PATIENCE);
+        Words.FileUsersNow now = call(NodeCalls.FILE_USERS, new Words.AskFileUsers(known), USERS_FILE_TIMEOUT);
         return new FileUsers(now.digest(), new TreeMap<>(now.users()));
     }
 
@@ -240,7 +193,6 @@ public final class RemoteNode implements Node {
     }
 
     @Override
-    public Pools pools() {
-        return new RemotePools(this);
+    public <T> T api(Class<T> type) { return protocol.client(type, this);
     }
 }

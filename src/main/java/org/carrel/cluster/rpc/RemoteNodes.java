@@ -17,9 +17,10 @@ public final class RemoteNodes implements Nodes {
     private final PeerCalls calls;
     private final Neighbours neighbours;
     private final Views members;
+private final NodeProtocol protocol;
 
     /// @param members where the other nodes' doors are found
-    public RemoteNodes(PeerCalls calls, Neighbours neighbours, Views members) {
+    public RemoteNodes(PeerCalls calls, Neighbours neighbours, Views members, NodeProtocol protocol) { this.protocol = protocol;
         this.calls = calls;
         this.neighbours = neighbours;
         this.members = members;
@@ -31,11 +32,11 @@ public final class RemoteNodes implements Nodes {
         OtherNode node = members.current().others().get(name);
         if (node == null || node.hint().isEmpty()) throw new IOException("the address of node " + name + " is unknown");
         Candidate at = node.hint().get().door();
-        return new RemoteNode(calls, neighbours, new InetSocketAddress(at.host(), at.port()));
+        return new RemoteNode(protocol, calls, neighbours, new InetSocketAddress(at.host(), at.port()));
     }
 
     /// The one that has this session.
     Optional<Node> having(SessionId session) {
-        return neighbours.holding(session).map(door -> new RemoteNode(calls, neighbours, door));
+        return neighbours.holding(session).map(door -> new RemoteNode(protocol, calls, neighbours, door));
     }
 }

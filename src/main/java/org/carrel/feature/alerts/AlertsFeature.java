@@ -3,16 +3,23 @@ package org.carrel.feature.alerts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.carrel.config.Settings;
-import org.carrel.domain.user.MailAddress;
 import org.carrel.base.mail.Mail;
 import org.carrel.base.mail.Mailer;
+import org.carrel.config.Settings;
+import org.carrel.domain.user.MailAddress;
+import org.carrel.server.Feature;
+import org.carrel.server.NodeContext;
 
-/// The ways by which administrators hear of something.
-public final class AlertsFeature {
-    private AlertsFeature() {}
+/// Notifies administrators by webhook or email when a node stops responding.
+public final class AlertsFeature implements Feature {
+@Override public Startup open(NodeContext node) {
+return running -> {
+List<Notifier.Channel> channels = channels(node.settings);
+if (!channels.isEmpty() && node.clusterKey.isPresent()) node.closer.add(new Notifier(node.settings.node().name(), running.cluster().views, channels, node.time));
+};
+}
 
-    public static List<Notifier.Channel> channels(Settings settings) throws IOException {
+private static List<Notifier.Channel> channels(Settings settings) throws IOException {
         List<Notifier.Channel> channels = new ArrayList<>();
         settings.notification()
                 .webhook()

@@ -15,6 +15,7 @@ import org.carrel.base.json.Json;
 import org.carrel.cluster.legacy.CursorText;
 import org.carrel.cluster.legacy.LegacyCall;
 import org.carrel.cluster.legacy.LegacyState;
+import org.carrel.cluster.rpc.NodeCall;
 import org.carrel.cluster.store.Batch;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
@@ -29,6 +30,10 @@ import org.slf4j.LoggerFactory;
 /// This node sends the record's change count as the stamp, and raises the count to every stamp that it imports.
 public final class LegacyCourses implements LegacyState, LegacyCall<LegacyCourses.Request, LegacyCourses.Response> {
     public static final String PATH = "/v1/courses";
+    /// planned at gateways; agents make sessions ready for them
+    public static final NodeCall<Request, Response> CALL =
+            NodeCall.legacy(PATH, NodeCall.ANY, NodeCall.GATEWAYS, Request.class, Response.class);
+
 
     private static final Path FILE = Path.of("portal", "courses");
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);

@@ -16,7 +16,11 @@ import org.carrel.base.Closer;
 import org.carrel.base.Troubles;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.legacy.LegacyBridge;
+import org.carrel.cluster.legacy.LegacyHomeDigest;
+import org.carrel.cluster.rpc.NodeProtocol;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.cluster.trust.NodeIdentity;
+import org.carrel.cluster.trust.Role;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.Settings;
 import org.carrel.config.catalog.AppCatalog;
@@ -25,8 +29,11 @@ import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.api.HomeLocator;
 import org.carrel.feature.homes.legacy.LegacyHomes;
 import org.carrel.feature.homes.model.ReplicaLimits;
+import org.carrel.feature.homes.service.ClusterReplicas;
+import org.carrel.feature.homes.service.HomeCalls;
 import org.carrel.feature.homes.service.HomeCaretaker;
 import org.carrel.feature.homes.service.HomeDesk;
 import org.carrel.feature.homes.service.HomeRecord;
@@ -35,63 +42,103 @@ import org.carrel.feature.homes.service.LocalHomes;
 import org.carrel.feature.homes.service.OtherNodesHomeProblems;
 import org.carrel.feature.homes.service.OwnDesk;
 import org.carrel.feature.homes.service.OwnReplicas;
+import org.carrel.feature.homes.service.ReplicaCalls;
 import org.carrel.feature.homes.service.ReplicaDesk;
 import org.carrel.feature.homes.service.Replicator;
+import org.carrel.feature.homes.web.HomeResources;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.launch.storage.ReplicaFiles;
+import org.carrel.launch.storage.StoredCopies;
+import org.carrel.server.AppServices;
+import org.carrel.server.ClusterServices;
+import org.carrel.server.Feature;
 import org.carrel.server.KindRegistry;
 import org.carrel.server.Launchers;
+import org.carrel.server.NodeContext;
+import org.carrel.server.RunningNode;
 import org.carrel.server.StateDirectory;
 import org.carrel.session.Homes;
 import org.carrel.session.agent.Agent;
 
-/// Opens this node's parts for users' homes. Every node has its own homes, unless the settings say that they are
-/// shared.
-public final class HomesFeature implements AutoCloseable {
-    /// Between the caretaker's rounds where nothing is replicated. A change of an account starts a round at once.
-    private static final Duration CARETAKER_INTERVAL = Duration.ofMinutes(5);
+/// Tracks which node stores each user's home directory, moves homes between nodes, and keeps replicas of them.
+public final class HomesFeature implements Feature {
+/// How often homes are checked on a node without replicas. A change to an account triggers a check at once.
+private static final Duration CARETAKER_INTERVAL = Duration.ofMinutes(5);
 
-    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
-    private final Settings settings;
-    private final Accounts accounts;
-    private final HomeRegistry registry;
-    private final LegacyHomes legacyHomes;
-    private final Optional<LocalHomes> local;
-    private Optional<HomeDesk> desk = Optional.empty();
-    private Optional<OwnReplicas> replicas = Optional.empty();
-    private Troubles troubles = List::of;
 
-    /// @param isCopied the disk is a copy of another node's disk
-    public HomesFeature(
-            Settings settings,
-            boolean isCopied,
-            ReplicatedStore store,
-            LegacyBridge legacy,
-            Accounts accounts,
-            Function<SessionKey, Optional<Owner>> homeOwner)
-            throws IOException {
-        this.settings = settings;
-        this.accounts = accounts;
-        this.registry = new HomeRegistry(settings.node().name(), store, accounts);
-        this.legacyHomes = new LegacyHomes(registry, accounts);
-        legacy.add(legacyHomes);
-        if (settings.sharedHomes().isPresent()) local = Optional.empty();
-        else {
-            registry.followRenames(Launchers.homeDirectory(settings), isCopied);
-            local = Optional.of(new LocalHomes(registry, homeOwner));
-            local.get().setStarting(true);
-        }
-    }
+@Override public void addCalls(NodeProtocol protocol) { HomeCalls.addTo(protocol); ReplicaCalls.addTo(protocol); protocol.add(LegacyHomes.CALL); }
 
-    public static Function<SessionKey, Optional<Owner>> homeOwner(AppCatalog appCatalog, KindRegistry plugIns) {
-        return key -> appCatalog
-                .find(key.app())
-                .map(AppCatalog.Entry::app)
-                .filter(plugIns::keepsFiles)
-                .flatMap(app -> app.storage().isPresent() ? appCatalog.storageOf(key) : Optional.of(key.owner()));
-    }
+@Override public Startup open(NodeContext node) throws IOException {
+HomeRegistry registry = new HomeRegistry(node.settings.node().name(), node.store, node.users.registry);
+LegacyHomes legacyHomes = new LegacyHomes(registry, node.users.registry);
+node.legacy.add(legacyHomes);
+if (node.settings.sharedHomes().isPresent()) {
+node.extensions.provide(HomeLocator.class, () -> HomeLocations.EMPTY);
+return running -> startShared(node, running);
+}
+boolean isCopiedDisk = node.identity.flatMap(NodeIdentity::copiedFrom).isPresent();
+registry.followRenames(Launchers.homeDirectory(node.settings), isCopiedDisk);
+LocalHomes homes = new LocalHomes(registry, key -> homeOwner(node.apps, key));
+homes.setStarting(true);
+node.extensions.provide(Homes.class, homes);
+node.extensions.provide(HomeLocator.class, registry::all);
+node.extensions.provide(LegacyHomeDigest.class, legacyHomes::digest);
+return running -> startLocal(node, running, registry, homes);
+}
 
-    /// Reads the locations of homes from a state directory that no server is using, whichever version wrote it.
+private static Optional<Owner> homeOwner(AppServices apps, SessionKey key) {
+return apps.configured.find(key.app()).map(AppCatalog.Entry::app).filter(apps.kinds::keepsFiles).flatMap(app -> app.storage().isPresent() ? apps.configured.storageOf(key) : Optional.of(key.owner()));
+}
+
+private static void startShared(NodeContext node, RunningNode running) {
+openCaretaker(node, running.cluster().views, Optional.empty(), Optional.empty()).start();
+addRoutes(node, running, Optional.empty());
+}
+
+private static void startLocal(NodeContext node, RunningNode running, HomeRegistry registry, LocalHomes homes) {
+ClusterServices cluster = running.cluster();
+ProcessLauncher launcher = node.apps.processLauncher;
+// A session that is running here has its files here, whatever was recorded before the last stop.
+for (Session session : running.sessions().agent.current().sessions().values()) if (session.state().isLive()) homes.began(session.key());
+HomeDesk service = node.closer.add(new OwnDesk(homes, launcher.homes().orElseThrow(), launcher.copies(), cluster.views, cluster.nodes, node.time));
+Optional<ReplicaLimits> limits = node.settings.replicas();
+Optional<ReplicaDesk> replicas = Optional.empty();
+if (limits.isPresent() && cluster.trust().isPresent() && cluster.roles().contains(Role.AGENT)) replicas = Optional.of(startReplication(node, cluster, homes, limits.get()));
+else openCaretaker(node, cluster.views, Optional.of(homes), Optional.empty()).start();
+if (limits.isPresent()) node.extensions.provide(Troubles.class, new OtherNodesHomeProblems(registry, cluster.views, cluster.nodes));
+homes.setStarting(false);
+node.extensions.provide(HomeDesk.class, service);
+replicas.ifPresent(it -> node.extensions.provide(ReplicaDesk.class, it));
+addRoutes(node, running, Optional.of(service));
+}
+
+private static ReplicaDesk startReplication(NodeContext node, ClusterServices cluster, LocalHomes homes, ReplicaLimits limits) {
+NodeId id = cluster.trust().orElseThrow().node();
+StoredCopies copies = node.apps.processLauncher.copies();
+ReplicaFiles files = node.apps.processLauncher.replicas().orElseThrow();
+OwnReplicas replicas = node.closer.add(new OwnReplicas(homes, id, copies, files, Launchers.homeDirectory(node.settings), limits, cluster.views, node.time));
+Replicator replicator = node.closer.add(new Replicator(homes, replicas, copies, files, id, limits, cluster.views, cluster.nodes, node.time));
+HomeCaretaker caretaker = openCaretaker(node, cluster.views, Optional.of(homes), Optional.of(replicator));
+node.extensions.provide(Troubles.class, replicator);
+replicas.start(() -> Stream.concat(caretaker.present().stream(), replicator.present().stream()).toList());
+replicator.start();
+caretaker.start();
+return replicas;
+}
+
+private static HomeCaretaker openCaretaker(NodeContext node, Views views, Optional<LocalHomes> homes, Optional<Replicator> replicator) {
+HomeCaretaker caretaker = node.closer.add(new HomeCaretaker(new HomeCaretaker.Parts(node.settings.node().name(), homes, replicator, node.users.registry, node.apps.processLauncher.copies(), views, node.time), replicator.flatMap(_ -> node.settings.replicas()).map(Replicator::interval).orElse(CARETAKER_INTERVAL)));
+node.extensions.provide(Troubles.class, caretaker);
+return caretaker;
+}
+
+private static void addRoutes(NodeContext node, RunningNode running, Optional<HomeDesk> service) {
+Views views = running.cluster().views;
+Nodes nodes = running.cluster().nodes;
+running.web().addRoutes(new HomeResources(service, new ClusterReplicas(views, nodes), nodes, views, node.users::canSignIn, node.audit).routes());
+}
+
+/// Reads the locations of homes from a state directory that no server is using, whichever version wrote it.
     public static HomeLocations storedLocations(Settings settings) throws IOException {
         Map<String, HomeRecord> records = new HashMap<>();
         try (ReplicatedStore store = ReplicatedStore.open(StateDirectory.STORE.in(settings), InstantSource.system())) {
@@ -103,94 +150,4 @@ public final class HomesFeature implements AutoCloseable {
         return HomeRecord.locations(records);
     }
 
-    public Homes homes() {
-        return local.<Homes>map(it -> it).orElse(Homes.SHARED);
     }
-
-    /// For nodes with an earlier version; empty if homes are shared.
-    public String digest() {
-        return local.isPresent() ? legacyHomes.digest() : "";
-    }
-
-    /// Empty if homes are shared.
-    public HomeLocations book() {
-        return local.isPresent() ? registry.all() : HomeLocations.EMPTY;
-    }
-
-    /// Starts moving, replicating and looking after the homes.
-    /// @param agentId this node's id, if it is an agent in a cluster
-    public void serve(
-            Agent agent,
-            ProcessLauncher launcher,
-            Optional<NodeId> agentId,
-            Nodes nodes,
-            Views views,
-            InstantSource time) {
-        Optional<Replicator> replicator = Optional.empty();
-        if (local.isPresent()) {
-            // A session that is running here has its files here, whatever was recorded before the last stop.
-            for (Session session : agent.current().sessions().values())
-                if (session.state().isLive()) local.get().began(session.key());
-            desk = Optional.of(open(
-                    new OwnDesk(local.get(), launcher.homes().orElseThrow(), launcher.copies(), views, nodes, time)));
-            if (agentId.isPresent() && settings.replicas().isPresent())
-                replicator = Optional.of(replicator(agentId.get(), launcher, nodes, views, time));
-        }
-        HomeCaretaker caretaker = open(new HomeCaretaker(
-                new HomeCaretaker.Parts(
-                        settings.node().name(), local, replicator, accounts, launcher.copies(), views, time),
-                replicator
-                        .flatMap(_ -> settings.replicas())
-                        .map(Replicator::interval)
-                        .orElse(CARETAKER_INTERVAL)));
-        Troubles own = both(caretaker, replicator.<Troubles>map(it -> it).orElse(List::of));
-        troubles = local.isPresent() && settings.replicas().isPresent()
-                ? both(own, new OtherNodesHomeProblems(registry, views, nodes))
-                : own;
-        replicas.ifPresent(it -> it.start(own));
-        replicator.ifPresent(Replicator::start);
-        caretaker.start();
-        local.ifPresent(it -> it.setStarting(false));
-    }
-
-    private Replicator replicator(NodeId me, ProcessLauncher launcher, Nodes nodes, Views views, InstantSource time) {
-        ReplicaLimits limits = settings.replicas().orElseThrow();
-        ReplicaFiles files = launcher.replicas().orElseThrow();
-        LocalHomes homes = local.orElseThrow();
-        OwnReplicas own = open(new OwnReplicas(
-                homes, me, launcher.copies(), files, Launchers.homeDirectory(settings), limits, views, time));
-        replicas = Optional.of(own);
-        return open(new Replicator(homes, own, launcher.copies(), files, me, limits, views, nodes, time));
-    }
-
-    private static Troubles both(Troubles first, Troubles second) {
-        return () -> Stream.concat(first.present().stream(), second.present().stream())
-                .toList();
-    }
-
-    /// Empty if homes are shared.
-    public Optional<HomeDesk> desk() {
-        return desk;
-    }
-
-    /// Empty if this node stores no replicas.
-    public Optional<ReplicaDesk> replicas() {
-        return replicas.map(it -> it);
-    }
-
-    public Troubles troubles() {
-        return troubles;
-    }
-
-    private <T extends AutoCloseable> T open(T part) {
-        opened.push(part);
-        return part;
-    }
-
-    @Override
-    public void close() {
-        Closer failures = new Closer("closing");
-        while (!opened.isEmpty()) failures.run(opened.pop()::close);
-        failures.report();
-    }
-}

@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.carrel.base.json.Json;
 import org.carrel.cluster.legacy.LegacyCall;
 import org.carrel.cluster.legacy.LegacyState;
+import org.carrel.cluster.rpc.NodeCall;
 import org.carrel.cluster.store.Cursor;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
@@ -22,6 +23,10 @@ import org.slf4j.LoggerFactory;
 /// is used as the revision of the record, and the other way round.
 public final class LegacyNotice implements LegacyState, LegacyCall<LegacyNotice.Request, LegacyNotice.Response> {
     public static final String PATH = "/v1/notice";
+    /// what an administrator announced to all users: shown by gateways
+    public static final NodeCall<Request, Response> CALL =
+            NodeCall.legacy(PATH, NodeCall.GATEWAYS, NodeCall.GATEWAYS, Request.class, Response.class);
+
 
     private static final Path FILE = Path.of("portal", "notice");
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);

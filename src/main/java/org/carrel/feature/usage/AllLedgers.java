@@ -37,13 +37,13 @@ public final class AllLedgers implements UsageReports {
             tally.add(heard.answers().values().stream().reduce(MachineFacts.NOTHING, MachineFacts::and));
             return new Report(tally.lines(), heard.silent());
         }
-        Heard<List<Tally.Line>> heard = nodes.all(views.current(), patience, node -> node.usage(usageQuery));
+        Heard<List<Tally.Line>> heard = nodes.all(views.current(), patience, node -> node.api(NodeLedger.class).tally(usageQuery));
         heard.answers().values().forEach(tally::add);
         return new Report(tally.lines(), heard.silent());
     }
 
     /// @param told runs that others may not know yet
     Heard<MachineFacts> machines(Instant from, Instant until, List<Ran> told) throws InterruptedException {
-        return nodes.all(views.current(), REPORT_PATIENCE, node -> node.rentedMachines(from, until, told));
+        return nodes.all(views.current(), REPORT_PATIENCE, node -> node.api(NodeLedger.class).machines(from, until, told));
     }
 }

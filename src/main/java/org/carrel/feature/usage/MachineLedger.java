@@ -59,7 +59,7 @@ public final class MachineLedger implements MachineRuns {
         books.enter(List.of(ran));
         synchronized (told) {
             told.addLast(ran);
-            if (told.size() > Node.RUNS_MOST) told.removeFirst();
+            if (told.size() > NodeLedger.MAX_RUNS) told.removeFirst();
         }
         if (telling.compareAndSet(false, true))
             Thread.ofVirtual().name("runs-told").start(this::tell);

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /// Keeps account of this node's sessions, by watching the view on a thread of its own: the agent needn't know.
 /// What begins or ends is written at once, what only goes on every `WRITE_EVERY`. After a crash it goes on from
 /// what was written and what the agent's journal says; so nothing is lost, and nothing is there twice.
-public final class SessionLedger implements AutoCloseable {
+public final class SessionLedger implements NodeLedger, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SessionLedger.class);
     static final Duration WRITE_EVERY = Duration.ofSeconds(30);
     private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
@@ -78,7 +78,7 @@ public final class SessionLedger implements AutoCloseable {
     }
 
     /// See `Node.usage`.
-    public List<Tally.Line> tally(UsageQuery usageQuery) throws IOException {
+    @Override public List<Tally.Line> tally(UsageQuery usageQuery) throws IOException {
         Instant now = time.instant();
         Tally tally = new Tally(usageQuery);
         Map<LocalBooks.Key, UsagePeriod> newest = books.unwritten();
@@ -91,7 +91,7 @@ public final class SessionLedger implements AutoCloseable {
     }
 
     /// See `Node.rentedMachines`.
-    public MachineFacts machines(Instant from, Instant until, List<Ran> told) throws IOException {
+    @Override public MachineFacts machines(Instant from, Instant until, List<Ran> told) throws IOException {
         books.enter(told);
         return books.machines(from, until);
     }

@@ -12,19 +12,25 @@ import org.carrel.auth.UserDirectory;
 import org.carrel.base.Troubles;
 import org.carrel.base.Troubles.Trouble;
 import org.carrel.base.file.TextFile;
-import org.carrel.server.metrics.Metrics;
+import org.carrel.cluster.trust.NodeIdentity;
 import org.carrel.config.Settings;
+import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.usage.api.MachineRuns;
 import org.carrel.feature.usage.api.UsageReports;
 import org.carrel.feature.usage.model.SessionPeriods;
 import org.carrel.server.Launchers;
+import org.carrel.server.metrics.Metrics;
 import org.carrel.session.UsedTime;
 import org.carrel.session.agent.Agent;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Who used what: this node's ledger, and those of the others when there are some, or one database for all.
 public final class UsageLedger implements AutoCloseable {
-    private final NodeName node;
+    private static final Logger log = LoggerFactory.getLogger(UsageLedger.class);
+
+private final NodeName node;
     private final UserDirectory userDirectory;
     private final InstantSource time;
     private final LocalBooks books;
@@ -72,7 +78,23 @@ public final class UsageLedger implements AutoCloseable {
                 () -> troubles().present().isEmpty() ? 0 : 1);
     }
 
-    private static Books server(LedgerSettings.Database database) throws IOException {
+    /// Moves aside a ledger that was copied from another node along with the disk.
+public static void moveCopyAside(Settings settings, NodeIdentity identity) throws IOException {
+if (identity.copiedFrom().isEmpty()) return;
+NodeId other = identity.copiedFrom().get();
+Path ledger = Launchers.ledgerDirectory(settings);
+        Path aside = ledger.resolve("ledger.of-" + other);
+        if (Books.layAside(ledger, aside))
+            log.warn(
+                    "this disk appears to be a copy of another node's disk. Carrel moved the copied usage"
+                            + " ledger to a separate directory to avoid counting the same usage twice. If the disk"
+                            + " was moved here rather than copied, stop Carrel and move the ledger files back to"
+                            + " their original directory. current_directory={} original_directory={}",
+                    aside,
+                    ledger);
+        }
+
+private static Books server(LedgerSettings.Database database) throws IOException {
         return Books.server(
                 database.url(),
                 database.user().orElse(""),

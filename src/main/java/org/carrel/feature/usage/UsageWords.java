@@ -58,7 +58,7 @@ public final class UsageWords {
             Wire.must(from, "from");
             Wire.must(until, "until");
             Wire.must(told, "told");
-            if (told.size() > Node.RUNS_MOST)
+            if (told.size() > NodeLedger.MAX_RUNS)
                 throw new IllegalArgumentException("too many usage records in one message");
         }
     }

@@ -29,20 +29,20 @@ import org.carrel.web.rest.Route.Shape;
 import org.jspecify.annotations.Nullable;
 
 /// The catalogue, as far as the asker belongs to the audience of an app. Another app doesn't exist for them.
-final class AppResources {
+public final class AppResources {
     private final AppCatalog appCatalog;
     private final Sessions sessions;
     private final Starts starts;
     private final ChoiceMapper choices;
 
-    AppResources(AppCatalog appCatalog, Sessions sessions, Starts starts, ChoiceMapper choices) {
+    public AppResources(AppCatalog appCatalog, Sessions sessions, Starts starts, ChoiceMapper choices) {
         this.appCatalog = appCatalog;
         this.sessions = sessions;
         this.starts = starts;
         this.choices = choices;
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.get(ApiWords.APPS, "listApps", "List the apps that you can start")
                         .to(AccessRule.USE)

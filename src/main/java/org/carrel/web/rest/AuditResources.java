@@ -22,7 +22,7 @@ import org.carrel.web.rest.Route.Parameter.Type;
 import org.carrel.web.rest.Route.Shape;
 
 /// Who did what, on all machines: for administrators.
-final class AuditResources {
+public final class AuditResources {
     private static final int USUAL = 100;
     private static final List<String> WHATS =
             Stream.of(What.values()).map(What::word).toList();
@@ -31,12 +31,12 @@ final class AuditResources {
     private final ZoneId zone;
 
     /// @param zone in which days begin
-    AuditResources(AuditTrail trail, ZoneId zone) {
+    public AuditResources(AuditTrail trail, ZoneId zone) {
         this.trail = trail;
         this.zone = zone;
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(Route.get(ApiWords.AUDIT, "audit", "List the audit log entries of all nodes, newest first")
                 .to(AccessRule.ADMIN)
                 .parameter(

@@ -19,7 +19,7 @@ import org.carrel.cluster.view.Outlook;
 import org.jspecify.annotations.Nullable;
 
 /// Folds what a user may choose of an app into what the REST interface shows.
-record ChoiceMapper(Prices prices) {
+public record ChoiceMapper(Prices prices) {
     /// How it would go with what is chosen; empty: nobody asks.
     interface Forecast extends Function<App, Optional<Outlook>> {}
 

@@ -22,7 +22,7 @@ import org.carrel.web.rest.SessionMapper.Viewer;
 /// - `node`, data `NodeInfo`: the same for nodes
 /// - `gone`, data `SessionGone`: a session left the lists
 /// - `notices`, data a list of `NoticeInfo`: what all users are told now
-final class EventResources {
+public final class EventResources {
     private final Sessions sessions;
     private final Views views;
     private final SessionMapper folding;
@@ -30,7 +30,7 @@ final class EventResources {
     private final Notices notices;
     private final EventStreams eventStreams;
 
-    EventResources(
+    public EventResources(
             Sessions sessions,
             Views views,
             SessionMapper folding,
@@ -45,7 +45,7 @@ final class EventResources {
         this.eventStreams = eventStreams;
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.get(
                                 SessionResources.ONE + "/events",

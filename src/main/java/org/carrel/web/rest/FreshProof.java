@@ -11,14 +11,14 @@ import org.carrel.web.rest.Passwords.Checked;
 
 /// Who makes tokens, or changes users or published apps, proves who they are with the request itself, or did so minutes
 /// ago on the page that asks. Source: docs/adr/0012-a-password-again-for-tokens-and-users.md.
-final class FreshProof {
+public final class FreshProof {
     private static final int MOST_CREDENTIALS = 1024;
 
     private final Passwords passwords;
     private final ConfirmationDesk confirmations;
     private final CsrfCheck csrf;
 
-    FreshProof(Passwords passwords, ConfirmationDesk confirmations, CsrfCheck csrf) {
+    public FreshProof(Passwords passwords, ConfirmationDesk confirmations, CsrfCheck csrf) {
         this.passwords = passwords;
         this.confirmations = confirmations;
         this.csrf = csrf;

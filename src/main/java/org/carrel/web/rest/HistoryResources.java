@@ -19,7 +19,7 @@ import org.carrel.web.rest.Route.Parameter.Type;
 import org.carrel.web.rest.Route.Shape;
 
 /// Sessions that ended in the last month: one's own, and everybody's for administrators.
-final class HistoryResources {
+public final class HistoryResources {
     private static final int USUAL = 50;
 
     private final History history;
@@ -29,7 +29,7 @@ final class HistoryResources {
     private final ZoneId zone;
 
     /// @param zone in which days begin
-    HistoryResources(History history, Views views, AppCatalog catalogue, SessionMapper mapper, ZoneId zone) {
+    public HistoryResources(History history, Views views, AppCatalog catalogue, SessionMapper mapper, ZoneId zone) {
         this.history = history;
         this.views = views;
         this.catalogue = catalogue;
@@ -37,7 +37,7 @@ final class HistoryResources {
         this.zone = zone;
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(Route.get(
                         ApiWords.HISTORY,
                         "history",

@@ -21,7 +21,7 @@ import org.carrel.web.rest.Route.Shape;
 /// Tokens by which machines join the cluster. A machine that joined can act for every user, which is more than an
 /// administrator of the portal can: so only who could read the cluster's key anyway may invite, through the node's own
 /// socket.
-final class InvitationResources {
+public final class InvitationResources {
     private static final long LEAST_SECONDS = 60;
     private static final long MOST_SECONDS = 86_400;
     private static final long USUAL_SECONDS = 900;
@@ -29,12 +29,12 @@ final class InvitationResources {
     private final Invites invites;
     private final Audit audit;
 
-    InvitationResources(Invites invites, Audit audit) {
+    public InvitationResources(Invites invites, Audit audit) {
         this.invites = invites;
         this.audit = audit;
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(Route.post(
                         ApiWords.INVITATIONS,
                         "invite",

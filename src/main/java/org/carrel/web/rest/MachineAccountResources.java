@@ -16,11 +16,11 @@ import org.carrel.web.rest.Route.Shape;
 
 /// As which account somebody would work on each machine, also before their first sign-in. Machines have `PATIENCE`
 /// to tell.
-record MachineAccountResources(Views views, Nodes nodes) {
+public record MachineAccountResources(Views views, Nodes nodes) {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
     private static final String ALL = ApiWords.USERS + "/{user}/accounts";
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(Route.get(
                         ALL, "listMachineAccounts", "Show which Linux account would run a user's sessions on each node")
                 .to(AccessRule.ADMIN)

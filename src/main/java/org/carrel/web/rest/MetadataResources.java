@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// What machines were told to remember: small texts by key, on each machine's own disk.
-final class MetadataResources {
+public final class MetadataResources {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataResources.class);
     private static final String ALL = ApiWords.NODES + "/{name}/metadata";
 
@@ -33,13 +33,13 @@ final class MetadataResources {
     private final Nodes nodes;
     private final Audit audit;
 
-    MetadataResources(Views views, Nodes nodes, Audit audit) {
+    public MetadataResources(Views views, Nodes nodes, Audit audit) {
         this.views = views;
         this.nodes = nodes;
         this.audit = audit;
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         Shape all = new Shape.Record(MetadataInfo.class);
         return List.of(
                 Route.get(ALL, "getMetadata", "Get a node's metadata directly from that node")

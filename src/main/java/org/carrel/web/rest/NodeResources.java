@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Nodes: what they have and hold, drain and undrain, and what an administrator should look at.
-final class NodeResources {
+public final class NodeResources {
     private static final Logger LOG = LoggerFactory.getLogger(NodeResources.class);
     private static final String ONE = ApiWords.NODES + "/{name}";
 
@@ -46,7 +46,7 @@ final class NodeResources {
     private final Audit audit;
     private final Troubles troubles;
 
-    NodeResources(
+    public NodeResources(
             Views views,
             NodeMapper folding,
             NodeTimeline nodeTimeline,
@@ -65,7 +65,7 @@ final class NodeResources {
         this.nodes = nodes;
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         Shape one = new Shape.Record(NodeInfo.class);
         return List.of(
                 Route.get(ApiWords.NODES, "listNodes", "List the nodes")

@@ -21,20 +21,20 @@ import org.carrel.web.api.PasswordRequest;
 import org.carrel.web.rest.Route.Shape;
 
 /// One's own password, and proving on a page who one is.
-final class OwnAccountResources {
+public final class OwnAccountResources {
     private final Users users;
     private final FreshProof freshProof;
     private final ConfirmationDesk confirmations;
     private final Audit audit;
 
-    OwnAccountResources(Users users, FreshProof freshProof, ConfirmationDesk confirmations, Audit audit) {
+    public OwnAccountResources(Users users, FreshProof freshProof, ConfirmationDesk confirmations, Audit audit) {
         this.users = users;
         this.freshProof = freshProof;
         this.confirmations = confirmations;
         this.audit = audit;
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.post(
                                 ApiWords.CONFIRMATION,

@@ -9,7 +9,7 @@ import org.carrel.cluster.History;
 import org.carrel.cluster.Nodes;
 
 /// What sessions printed that are in no list any more.
-record PastLogs(History history, Nodes nodes) {
+public record PastLogs(History history, Nodes nodes) {
     Optional<Session> find(String id) throws InterruptedException {
         return SessionId.isWellFormed(id) ? history.find(new SessionId(id)) : Optional.empty();
     }

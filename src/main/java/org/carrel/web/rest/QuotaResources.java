@@ -30,7 +30,7 @@ import org.carrel.web.rest.Route.Parameter.Type;
 import org.carrel.web.rest.Route.Shape;
 
 /// Who may have how much, and has; and more for a time, given by administrators.
-final class QuotaResources {
+public final class QuotaResources {
     private static final String ONE = ApiWords.QUOTAS + "/{user}";
     private static final long LEAST_SECONDS = 60;
     private static final long MOST_SECONDS = Duration.ofDays(365).toSeconds();
@@ -44,7 +44,7 @@ final class QuotaResources {
     private final Audit audit;
     private final SecureRandom random = new SecureRandom();
 
-    QuotaResources(
+    public QuotaResources(
             AppCatalog appCatalog,
             Views views,
             UsageReports usage,
@@ -59,7 +59,7 @@ final class QuotaResources {
         this.audit = audit;
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         Shape one = new Shape.Record(QuotaInfo.class);
         return List.of(
                 Route.get(

@@ -35,7 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Services: where their copies run, and how many there are to be.
-final class ServiceResources {
+public final class ServiceResources {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceResources.class);
     private static final String ONE = ApiWords.SERVICES + "/{app}";
 
@@ -45,7 +45,7 @@ final class ServiceResources {
     private final Audit audit;
     private final EventStreams eventStreams;
 
-    ServiceResources(
+    public ServiceResources(
             ServiceLauncher serviceLauncher,
             Views views,
             AppCatalog appCatalog,
@@ -58,7 +58,7 @@ final class ServiceResources {
         this.eventStreams = eventStreams;
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.get(ApiWords.SERVICES, "listServices", "List the services and their replicas")
                         .to(AccessRule.ADMIN)

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 
 /// Sessions: start, look, keep running, stop, read the log. Owners and administrators only; for everybody else a
 /// session doesn't exist. The log of a published app's session is for its `LogReaders` instead.
-final class SessionResources {
+public final class SessionResources {
     static final String ONE = ApiWords.SESSIONS + "/{id}";
     private static final Logger LOG = LoggerFactory.getLogger(SessionResources.class);
     private static final int USUAL_LINES = 200;
@@ -60,7 +60,7 @@ final class SessionResources {
     private final SessionMapper folding;
     private final Audit audit;
 
-    SessionResources(
+    public SessionResources(
             Starts starts,
             Sessions sessions,
             PastLogs pastLogs,
@@ -77,7 +77,7 @@ final class SessionResources {
         this.folding = folding;
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         Shape one = new Shape.Record(SessionInfo.class);
         return List.of(
                 Route.get(

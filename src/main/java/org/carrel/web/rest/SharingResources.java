@@ -19,7 +19,7 @@ import org.carrel.web.rest.Route.Shape;
 import org.carrel.web.rest.SharingDesk.Offered;
 
 /// Who may use a session beside its user. People come in by a link, on a page; administrators ask here.
-final class SharingResources {
+public final class SharingResources {
     private static final String SHARING = SessionResources.ONE + "/sharing";
     private static final String LINKS = SHARING + "/links";
     private static final String PARTICIPANT = SHARING + "/participants/{user}";
@@ -31,13 +31,13 @@ final class SharingResources {
     private final Views views;
     private final SessionMapper folding;
 
-    SharingResources(SharingDesk desk, Views views, SessionMapper folding) {
+    public SharingResources(SharingDesk desk, Views views, SessionMapper folding) {
         this.desk = desk;
         this.views = views;
         this.folding = folding;
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         Shape sharing = new Shape.Record(SharingInfo.class);
         return List.of(
                 Route.get(SHARING, "getSharing", "List the users that a session is shared with")

@@ -16,16 +16,16 @@ import org.carrel.web.rest.Route.Shape;
 
 /// Machines that are shut out: which they are, and letting one in again. Shutting out is a way to forget one
 /// (`NodeResources`).
-final class ShutOutResources {
+public final class ShutOutResources {
     private final ShutOuts shutOuts;
     private final Audit audit;
 
-    ShutOutResources(ShutOuts shutOuts, Audit audit) {
+    public ShutOutResources(ShutOuts shutOuts, Audit audit) {
         this.shutOuts = shutOuts;
         this.audit = audit;
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.get(
                                 ApiWords.SHUT_OUT,

@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Places in line: keeping one, and giving it up.
-final class TicketResources {
+public final class TicketResources {
     private static final Logger LOG = LoggerFactory.getLogger(TicketResources.class);
     private static final String ONE = ApiWords.TICKETS + "/{app}/{name}/{ticket}";
     /// In which a page that is loaded again is back.
@@ -37,14 +37,14 @@ final class TicketResources {
     /// how many follow each
     private final Map<Ticket, Integer> followed = new ConcurrentHashMap<>();
 
-    TicketResources(Starts starts, AppCatalog appCatalog, Audit audit, EventStreams eventStreams) {
+    public TicketResources(Starts starts, AppCatalog appCatalog, Audit audit, EventStreams eventStreams) {
         this.starts = starts;
         this.appCatalog = appCatalog;
         this.audit = audit;
         this.eventStreams = eventStreams;
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.get(
                                 ONE + "/events",

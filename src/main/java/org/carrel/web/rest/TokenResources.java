@@ -32,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Who asks, and the tokens by which programs ask. A token is only ever made by whoever has just proved who they are.
-final class TokenResources {
+public final class TokenResources {
     private static final Logger LOG = LoggerFactory.getLogger(TokenResources.class);
     private static final long LEAST_SECONDS = 60;
     private static final long MOST_SECONDS = 31_536_000;
@@ -43,13 +43,13 @@ final class TokenResources {
     private final CsrfCheck csrf;
     private final Audit audit;
 
-    TokenResources(TokenDesk tokens, CsrfCheck csrf, Audit audit) {
+    public TokenResources(TokenDesk tokens, CsrfCheck csrf, Audit audit) {
         this.tokens = tokens;
         this.csrf = csrf;
         this.audit = audit;
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.get(ApiWords.ME, "me", "Get the authenticated user")
                         .to(AccessRule.USE)

@@ -27,13 +27,13 @@ import org.carrel.web.rest.Route.Parameter.Type;
 import org.carrel.web.rest.Route.Shape;
 
 /// Lets an app's managers list and download the files that its sessions wrote to their working copies.
-record WrittenFileResources(AppCatalog catalog, Views views, Nodes nodes, Audit audit) {
+public record WrittenFileResources(AppCatalog catalog, Views views, Nodes nodes, Audit audit) {
     private static final String PATH = ApiWords.APPS + "/{id}/written-files";
     private static final int MAX_PIECES = 100;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Instant END_OF_TIME = Instant.parse("9999-01-01T00:00:00Z");
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.get(PATH, "listWrittenFiles", "List the files that ended sessions wrote to their working copies")
                         .to(AccessRule.USE)

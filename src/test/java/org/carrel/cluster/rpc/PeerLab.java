@@ -14,26 +14,27 @@ import org.carrel.auth.Auth;
 import org.carrel.auth.Enrolments;
 import org.carrel.auth.ProxyClaims;
 import org.carrel.auth.UserDirectory;
-import org.carrel.domain.machine.NodeId;
+import org.carrel.auth.identity.Accounts;
+import org.carrel.auth.identity.UserStatuses;
+import org.carrel.base.audit.Audit;
+import org.carrel.cluster.Node;
+import org.carrel.cluster.legacy.LegacyBridge;
+import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.cluster.transport.Door;
 import org.carrel.cluster.transport.DoorLimits;
 import org.carrel.cluster.transport.Lab;
 import org.carrel.cluster.transport.PeerCalls;
-import org.carrel.cluster.legacy.LegacyBridge;
-import org.carrel.auth.identity.Accounts;
-import org.carrel.session.access.Admission;
-import org.carrel.session.access.Admission.Verdict;
-import org.carrel.base.audit.Audit;
-import org.carrel.cluster.Node;
-import org.carrel.auth.identity.UserStatuses;
-import org.carrel.cluster.view.Views;
-import org.carrel.cluster.store.ReplicatedStore;
-import org.carrel.support.FakeAgent;
-import org.carrel.support.FakeNode;
-import org.carrel.support.MemoryDisk;
-import org.carrel.support.Stores;
 import org.carrel.cluster.trust.Role;
 import org.carrel.cluster.trust.Trust;
+import org.carrel.cluster.view.Views;
+import org.carrel.domain.machine.NodeId;
+import org.carrel.session.access.Admission;
+import org.carrel.session.access.Admission.Verdict;
+import org.carrel.support.FakeAgent;
+import org.carrel.support.FakeNode;
+import org.carrel.support.FullProtocol;
+import org.carrel.support.MemoryDisk;
+import org.carrel.support.Stores;
 
 /// Nodes of a cluster that answer each other.
 public final class PeerLab extends Lab {
@@ -96,7 +97,7 @@ public final class PeerLab extends Lab {
     NodeServer server(Trust trust, Views views, Node node, Admission admission, Auth auth) throws IOException {
 
         return keep(new NodeServer(new NodeServer.Parts(
-                trust, FakeAgent.NODE, node, views, admission, store(trust), legacy(trust), auth.codes())));
+                trust, FakeAgent.NODE, node, views, admission, store(trust), legacy(trust), auth.codes(), FullProtocol.PROTOCOL)));
     }
 
     /// Makes the node follow the stores of these peers.
@@ -120,6 +121,6 @@ public final class PeerLab extends Lab {
         PeerCalls calls = keep(new PeerCalls(gateway));
         Neighbours neighbours = keep(new Neighbours(
                 gateway.node(), agent, lookout(), List::of, calls, UserStatuses.NONE, InstantSource.system()));
-        return new RemoteNode(calls, neighbours, door.address());
+        return new RemoteNode(FullProtocol.PROTOCOL, calls, neighbours, door.address());
     }
 }

@@ -16,8 +16,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.carrel.base.json.Json;
-import org.carrel.domain.session.SessionId;
-import org.carrel.domain.user.UserId;
 import org.carrel.cluster.transport.Calls;
 import org.carrel.cluster.transport.Door;
 import org.carrel.cluster.transport.DoorCounts.Turned;
@@ -26,11 +24,20 @@ import org.carrel.cluster.transport.PeerCalls;
 import org.carrel.cluster.transport.Refused;
 import org.carrel.cluster.transport.Status;
 import org.carrel.cluster.transport.Talk;
-import org.carrel.session.access.Admission.Verdict;
-import org.carrel.support.FakeAgent;
 import org.carrel.cluster.trust.Peer;
 import org.carrel.cluster.trust.Role;
 import org.carrel.cluster.trust.Trust;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.UserId;
+import org.carrel.feature.courses.LegacyCourses;
+import org.carrel.feature.homes.legacy.LegacyHomes;
+import org.carrel.feature.homes.service.HomeCalls;
+import org.carrel.feature.homes.service.ReplicaCalls;
+import org.carrel.feature.publishing.legacy.LegacyApps;
+import org.carrel.feature.publishing.service.PublishingCalls;
+import org.carrel.session.access.Admission.Verdict;
+import org.carrel.support.FakeAgent;
+import org.carrel.support.FullProtocol;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -60,7 +67,7 @@ class RolesTest {
                     return new Verdict.Absent();
                 },
                 agent,
-                path -> NodeCalls.of(path).map(this::recorded));
+                path -> FullProtocol.PROTOCOL.find(path).map(this::recorded));
     }
 
     private Calls.Call recorded(NodeCall<?, ?> call) {
@@ -96,7 +103,7 @@ class RolesTest {
         long refused = 0;
         for (Role role : Role.values()) {
             PeerCalls calls = lab.keep(new PeerCalls(lab.node(role.word(), Set.of(role))));
-            for (NodeCall<?, ?> call : NodeCalls.all()) {
+            for (NodeCall<?, ?> call : FullProtocol.PROTOCOL.calls()) {
                 answered.clear();
                 if (call.asks().contains(role)) {
                     ask(calls, call);
@@ -117,7 +124,7 @@ class RolesTest {
 
     @Test
     void an_agent_may_ask_for_nothing_in_a_user_s_name() {
-        List<NodeCall<?, ?>> asked = NodeCalls.all().stream()
+        List<NodeCall<?, ?>> asked = FullProtocol.PROTOCOL.calls().stream()
                 .filter(call -> call.asks().contains(Role.AGENT))
                 .toList();
         assertThat(asked)
@@ -128,22 +135,22 @@ class RolesTest {
                         NodeCalls.RENEW,
                         // tells it names and groups, no passwords
                         NodeCalls.USERS,
-                        NodeCalls.COURSES,
-                        NodeCalls.PUBLISHED_CHANGES,
-                        NodeCalls.PUBLISHED_PIECE,
-                        NodeCalls.PUBLISHED_HOLD,
-                        NodeCalls.HOME_BOOK,
-                        NodeCalls.HOME_LOCATIONS,
-                        NodeCalls.HOME_OPEN,
-                        NodeCalls.HOME_PIECE,
-                        NodeCalls.HOME_CANCEL,
-                        NodeCalls.HOME_ARRIVED,
-                        NodeCalls.REPLICAS,
-                        NodeCalls.REPLICA_RECEIVE,
-                        NodeCalls.REPLICA_WRITE,
-                        NodeCalls.REPLICA_READ,
+                        LegacyCourses.CALL,
+                        LegacyApps.CHANGES_CALL,
+                        PublishingCalls.PIECE,
+                        PublishingCalls.HOLD,
+                        LegacyHomes.CALL,
+                        HomeCalls.LOCATIONS,
+                        HomeCalls.OPEN,
+                        HomeCalls.PIECE,
+                        HomeCalls.CANCEL,
+                        HomeCalls.ARRIVED,
+                        ReplicaCalls.REPLICAS,
+                        ReplicaCalls.RECEIVE,
+                        ReplicaCalls.WRITE,
+                        ReplicaCalls.READ,
                         // only for its own homes
-                        NodeCalls.REPLICA_RECOVER);
+                        ReplicaCalls.RECOVER);
     }
 
     @Test

@@ -59,12 +59,12 @@ class MachineLedgerTest {
         SessionLedger ledger = ledgers.get(node);
         return new FakeNode() {
             @Override
-            public List<Tally.Line> usage(UsageQuery query) throws IOException {
+            public List<Tally.Line> tally(UsageQuery query) throws IOException {
                 return ledger.tally(query);
             }
 
             @Override
-            public MachineFacts rentedMachines(Instant from, Instant until, List<Ran> told) throws IOException {
+            public MachineFacts machines(Instant from, Instant until, List<Ran> told) throws IOException {
                 return ledger.machines(from, until, told);
             }
         };

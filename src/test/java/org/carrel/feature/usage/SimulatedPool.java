@@ -150,7 +150,7 @@ final class SimulatedPool {
         return new FakeNode() {
             /// Nobody hears what is told: so each ledger has only what was written there.
             @Override
-            public MachineFacts rentedMachines(Instant from, Instant until, List<Ran> told) throws IOException {
+            public MachineFacts machines(Instant from, Instant until, List<Ran> told) throws IOException {
                 return told.isEmpty() ? asked.ledger().machines(from, until, told) : MachineFacts.NOTHING;
             }
         };

@@ -80,13 +80,13 @@ class UsageElsewhereTest {
 
     private final FakeNode own = new FakeNode() {
         @Override
-        public List<Tally.Line> usage(UsageQuery query) {
+        public List<Tally.Line> tally(UsageQuery query) {
             heard.add(query);
             return LINES;
         }
 
         @Override
-        public MachineFacts rentedMachines(Instant from, Instant until, List<Ran> told) {
+        public MachineFacts machines(Instant from, Instant until, List<Ran> told) {
             heard.addAll(told);
             return FACTS;
         }
@@ -112,8 +112,8 @@ class UsageElsewhereTest {
     void sums_and_runs_arrive_as_they_were_said() throws Exception {
         try (PeerLab lab = new PeerLab(temp)) {
             Node far = lab.elsewhere(own);
-            assertThat(far.usage(QUESTION)).isEqualTo(LINES);
-            assertThat(far.rentedMachines(NOON, NOON.plusSeconds(1), List.of(RAN)))
+            assertThat(far.api(NodeLedger.class).tally(QUESTION)).isEqualTo(LINES);
+            assertThat(far.api(NodeLedger.class).machines(NOON, NOON.plusSeconds(1), List.of(RAN)))
                     .isEqualTo(FACTS);
             assertThat(heard).containsExactly(QUESTION, RAN);
         }

@@ -55,7 +55,7 @@ class UsedThisWeekTest {
 
     private final Nodes cluster = node -> new FakeNode() {
         @Override
-        public List<Tally.Line> usage(UsageQuery query) {
+        public List<Tally.Line> tally(UsageQuery query) {
             asked.add(node);
             Tally tally = new Tally(query);
             machines.getOrDefault(node, List.of()).forEach(tally::add);
@@ -63,7 +63,7 @@ class UsedThisWeekTest {
         }
 
         @Override
-        public MachineFacts rentedMachines(Instant from, Instant until, List<Ran> told) {
+        public MachineFacts machines(Instant from, Instant until, List<Ran> told) {
             return MachineFacts.NOTHING;
         }
     };

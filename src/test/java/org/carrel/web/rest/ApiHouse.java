@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 import org.carrel.auth.Account;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.auth.identity.Identities;
@@ -28,6 +29,8 @@ import org.carrel.base.http.Header;
 import org.carrel.base.http.Request;
 import org.carrel.base.http.RequestHead;
 import org.carrel.base.json.Json;
+import org.carrel.cluster.AuditTrail;
+import org.carrel.cluster.History;
 import org.carrel.cluster.Invites;
 import org.carrel.cluster.Members;
 import org.carrel.cluster.Node;
@@ -50,16 +53,30 @@ import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.backup.service.BackupDesk;
+import org.carrel.feature.backup.web.BackupResources;
+import org.carrel.feature.courses.CourseMapper;
+import org.carrel.feature.courses.CourseResources;
+import org.carrel.feature.fronts.web.ConnectionResources;
 import org.carrel.feature.homes.service.HomeDesk;
 import org.carrel.feature.homes.service.Replicas;
+import org.carrel.feature.homes.web.HomeResources;
+import org.carrel.feature.notices.NoticeResources;
+import org.carrel.feature.pools.web.MachineResources;
+import org.carrel.feature.pools.web.PoolResources;
 import org.carrel.feature.publishing.model.PublishingRules;
 import org.carrel.feature.publishing.service.PublishRefusal;
+import org.carrel.feature.publishing.web.PublishedMapper;
+import org.carrel.feature.publishing.web.PublishedResources;
 import org.carrel.feature.usage.UsageDesk;
+import org.carrel.feature.usage.UsageResources;
 import org.carrel.feature.usage.api.Drawn;
 import org.carrel.feature.usage.api.Sums;
 import org.carrel.feature.usage.api.Tally;
 import org.carrel.feature.usage.api.UsageReports;
 import org.carrel.feature.usage.model.Use;
+import org.carrel.feature.users.InvitationAddress;
+import org.carrel.feature.users.RosterResources;
+import org.carrel.feature.users.UserResources;
 import org.carrel.session.QuotaGrants;
 import org.carrel.session.ServiceLauncher;
 import org.carrel.session.WrittenFiles;
@@ -131,27 +148,9 @@ public final class ApiHouse implements TokenDesk, Passwords, ConfirmationDesk, C
         Addresses addresses = new Addresses(Set.of("localhost", "127.0.0.1"), Optional.of("localhost"));
         NodeMapper nodes = new NodeMapper(new NodeMapper.Own(
                 () -> Set.of("agent", "gateway"), Map.of("gpu", "no"), () -> Set.of(new AppId("faithful"))));
-        api = new Api(new Api.Parts(
-                agent,
-                agent,
-                agent,
-                nodes,
-                new NodeTimeline(new ViewBoard(), nodes, () -> FakeAgent.NOW),
-                this::at,
-                (app, copies) -> launched(copies),
-                name -> forgot,
-                shutOuts,
-                Optional.of(homes),
-                replicas,
-                backups,
-                pools,
-                new UsageDesk(new SampleUsage(), () -> FakeAgent.NOW, ZoneOffset.UTC),
-                (life, roles) -> {
-                    invitedFor = roles;
-                    return invited;
-                },
-                agent,
-                question -> new UsageReports.Report(
+        FreshProof reauthentication = new FreshProof(this, this, this);
+UsageDesk ledger = new UsageDesk(new SampleUsage(), () -> FakeAgent.NOW, ZoneOffset.UTC);
+UsageReports usage = question -> new UsageReports.Report(
                         used.entrySet().stream()
                                 .map(each -> new Tally.Line(
                                         each.getKey(),
@@ -159,30 +158,99 @@ public final class ApiHouse implements TokenDesk, Passwords, ConfirmationDesk, C
                                         new Sums(
                                                 Map.of(Use.USED, each.getValue().toMillis()), Drawn.NOTHING, 0, 0)))
                                 .toList(),
-                        Set.of()),
-                grants,
-                new Prices(50_000, 20_000),
+                        Set.of());
+Predicate<UserId> people = user -> !user.value().equals("zzz");
+PortalAddress portal = new PortalAddress("https", "r.lab.example");
+SessionMapper sessionMapper = new SessionMapper(
                 () -> addresses,
                 kind -> ProxyRules.PLAIN,
-                this,
-                this,
-                this,
-                this,
-                this,
-                user -> !user.value().equals("zzz"),
-                registered.users,
-                agent.users.statuses,
-                audited::add,
-                () -> troubles,
-                session -> Optional.ofNullable(pageErrors.get(session)),
-                notices,
-                courses.courses,
-                published,
-                new PortalAddress("https", "r.lab.example"),
-                "0.1.0-test"));
-    }
+                portal,
+                agent,
+                agent.users.statuses.accounts(),
+                session -> Optional.ofNullable(pageErrors.get(session)));
+        History history = new History(agent, this::at);
+        List<Route> routes = new ArrayList<>();
+        routes.addAll(
+                new AppResources(agent, agent, agent, new ChoiceMapper(new Prices(50_000, 20_000)))
+                        .routes());
+        routes.addAll(new SessionResources(
+                        agent,
+                        agent,
+                        new PastLogs(history, this::at),
+                        agent,
+                        agent,
+                        sessionMapper,
+                        audited::add)
+                .routes());
+        routes.addAll(new WrittenFileResources(agent, agent, this::at, audited::add).routes());
+        routes.addAll(new HistoryResources(
+                        history,
+                        agent,
+                        agent,
+                        sessionMapper,
+                        ledger.zone())
+                .routes());
+        routes.addAll(new AuditResources(
+                        new AuditTrail(agent, this::at),
+                        ledger.zone())
+                .routes());
+        routes.addAll(new SharingResources(new SharingDesk(agent, audited::add), agent, sessionMapper)
+                .routes());
+        EventStreams eventStreams = new EventStreams(this);
+        routes.addAll(new TicketResources(agent, agent, audited::add, eventStreams).routes());
+        routes.addAll(new EventResources(
+                        agent, agent, sessionMapper, nodes, notices, eventStreams)
+                .routes());
+        CourseMapper courseMapper = new CourseMapper(courses.courses, agent, usage, sessionMapper);
+        routes.addAll(new CourseResources(courses.courses, history, courseMapper, audited::add).routes());
+        PublishedMapper publishedMapper = new PublishedMapper(published, agent);
+        routes.addAll(
+                new PublishedResources(published, publishedMapper, people, registered.users::all).routes());
+        routes.addAll(new NoticeResources(notices, audited::add).routes());
+        routes.addAll(
+                new ServiceResources((app, copies) -> launched(copies), agent, agent, audited::add, eventStreams)
+                        .routes());
+        routes.addAll(new ConnectionResources(this::at, agent, audited::add).routes());
+        routes.addAll(new NodeResources(
+                        agent,
+                        nodes,
+                        new NodeTimeline(new ViewBoard(), nodes, () -> FakeAgent.NOW),
+                        this::at,
+                        name -> forgot,
+                        shutOuts,
+                        audited::add,
+                        () -> troubles)
+                .routes());
+        routes.addAll(new ShutOutResources(shutOuts, audited::add).routes());
+        routes.addAll(new MachineAccountResources(agent, this::at).routes());
+        routes.addAll(new MetadataResources(agent, this::at, audited::add).routes());
+        routes.addAll(new QuotaResources(
+                        agent, agent, usage, grants, people, audited::add)
+                .routes());
+        routes.addAll(new HomeResources(
+                        Optional.of(homes), replicas, this::at, agent, people, audited::add)
+                .routes());
+        routes.addAll(new MachineResources(pools, agent, audited::add, eventStreams).routes());
+        routes.addAll(new PoolResources(pools, audited::add).routes());
+        routes.addAll(new UsageResources(ledger).routes());
+        routes.addAll(new BackupResources(backups, audited::add).routes());
+        routes.addAll(new InvitationResources((life, roles) -> { invitedFor = roles; return invited; }, audited::add).routes());
+        routes.addAll(new TokenResources(this, this, audited::add).routes());
+        routes.addAll(
+                new OwnAccountResources(registered.users, reauthentication, this, audited::add).routes());
+        InvitationAddress invitationAddress = new InvitationAddress(portal);
+        routes.addAll(new UserResources(registered.users, invitationAddress, audited::add).routes());
+        routes.addAll(new RosterResources(
+                        registered.users,
+                        invitationAddress,
+                        audited::add,
+                        agent,
+                        ledger.time())
+                .routes());
+        api = new Api(routes, this, agent.users.statuses, reauthentication, "0.1.0-test");
+}
 
-    private Node at(NodeName name) {
+private Node at(NodeName name) {
         boolean silent = !name.equals(FakeAgent.NODE);
         return new FakeNode() {
             @Override

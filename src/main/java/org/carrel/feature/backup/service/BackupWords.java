@@ -3,6 +3,7 @@ package org.carrel.feature.backup.service;
 import java.io.IOException;
 import java.util.List;
 import org.carrel.cluster.Node;
+import org.carrel.cluster.rpc.NodeServer;
 import org.carrel.cluster.rpc.Wire;
 
 /// The calls about backups, as JSON. What can't be read is told as a refusal: the other side is to say it to somebody.
@@ -44,9 +45,9 @@ public final class BackupWords {
             Wire.must(name, "name");
         }
 
-        public static Opened of(Node node, Open asked) throws InterruptedException {
+        public static Opened of(NodeServer server, Open asked) throws InterruptedException {
             try {
-                return new Opened(node.backup().open(asked.part()));
+                return new Opened(server.api(BackupDesk.class).open(asked.part()));
             } catch (IOException refused) {
                 throw new IllegalArgumentException(refused.getMessage(), refused);
             }
@@ -67,9 +68,9 @@ public final class BackupWords {
             Wire.must(missing, "missing");
         }
 
-        public static Piece of(Node node, AskPiece asked) throws InterruptedException {
+        public static Piece of(NodeServer server, AskPiece asked) throws InterruptedException {
             try {
-                BackupDesk.Piece piece = node.backup().piece(asked.name(), asked.number());
+                BackupDesk.Piece piece = server.api(BackupDesk.class).piece(asked.name(), asked.number());
                 return new Piece(piece.bytes(), piece.last(), piece.sum(), piece.missing());
             } catch (IOException failed) {
                 throw new IllegalArgumentException(failed.getMessage(), failed);

@@ -149,7 +149,7 @@ public final class ClusterBackup implements BackupCalendar.Writer {
             boolean hasSharedHomes = false;
             for (NodeName name : names)
                 try {
-                    Content content = nodes.at(name).backup().content();
+                    Content content = nodes.at(name).api(BackupDesk.class).content();
                     contents.put(name, hasSharedHomes && content.sharedHomes() ? withoutHomes(content) : content);
                     hasSharedHomes |= content.sharedHomes();
                 } catch (IOException failed) {
@@ -167,7 +167,7 @@ public final class ClusterBackup implements BackupCalendar.Writer {
 
         private boolean responds(NodeName node) throws InterruptedException {
             try {
-                nodes.at(node).backup().content();
+                nodes.at(node).api(BackupDesk.class).content();
                 return true;
             } catch (IOException failed) {
                 return false;
@@ -179,7 +179,7 @@ public final class ClusterBackup implements BackupCalendar.Writer {
         private boolean addPart(NodeName node, String part) throws IOException, InterruptedException {
             PartDownload download;
             try {
-                download = new PartDownload(nodes.at(node).backup(), part);
+                download = new PartDownload(nodes.at(node).api(BackupDesk.class), part);
             } catch (IOException leftTheCluster) {
                 reportPart(node, part, String.valueOf(leftTheCluster.getMessage()));
                 return false;
@@ -251,7 +251,7 @@ public final class ClusterBackup implements BackupCalendar.Writer {
         /// Reads the whole part, so that the node can close it. The home of a system account may have been announced
         /// under the account's name.
         private boolean isEmpty(NodeName node, String part) throws IOException, InterruptedException {
-            PartDownload download = new PartDownload(nodes.at(node).backup(), part);
+            PartDownload download = new PartDownload(nodes.at(node).api(BackupDesk.class), part);
             boolean isEmpty = true;
             while (true)
                 switch (download.next()) {

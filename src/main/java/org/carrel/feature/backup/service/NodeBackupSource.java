@@ -22,59 +22,25 @@ import org.carrel.domain.user.Owner;
 import org.carrel.feature.backup.age.Lock;
 import org.carrel.feature.backup.service.BackupDesk.Content;
 import org.carrel.feature.usage.UsageLedger;
+import org.carrel.feature.usage.api.LedgerSnapshots;
 import org.carrel.launch.storage.HomeFiles;
 import org.carrel.server.Launchers;
 
-/// Provides this node's parts of a backup, and backups of the whole cluster. `NodeRestore` puts the parts back.
-public final class NodeBackupSource implements NodeBackup.Source, AutoCloseable {
+/// Provides this node's parts of a backup. `NodeRestore` puts the parts back.
+public final class NodeBackupSource implements NodeBackup.Source {
     private final Settings settings;
     private final Path file;
     private final LiveAppCatalog catalog;
     private final Optional<HomeFiles> homes;
-    private final UsageLedger ledger;
-    private final NodeBackup own;
-    private Optional<NodeBackup> cluster = Optional.empty();
-    private Optional<BackupCalendar> calendar = Optional.empty();
-
+    private final LedgerSnapshots ledger;
     /// @param file the settings file
-    public NodeBackupSource(Settings settings, Path file, LiveAppCatalog catalog, Optional<HomeFiles> homes, UsageLedger ledger) {
+    public NodeBackupSource(Settings settings, Path file, LiveAppCatalog catalog, Optional<HomeFiles> homes, LedgerSnapshots ledger) {
         this.settings = settings;
         this.file = file;
         this.catalog = catalog;
         this.homes = homes;
         this.ledger = ledger;
-        this.own = new NodeBackup(this);
-    }
-
-    /// This node's parts, for the node that makes the backup.
-    public BackupDesk own() {
-        return own;
-    }
-
-    private static BackupCalendar.Plan plan(BackupSettings wanted) {
-        return new BackupCalendar.Plan(
-                new BackupTimes(wanted.at(), wanted.every(), ZoneId.systemDefault()),
-                wanted.to(),
-                Lock.of(wanted.recipient()),
-                wanted.keep());
-    }
-
-    /// Scheduled backups that failed or are incomplete.
-    public Troubles troubles() {
-        return () -> calendar.map(BackupCalendar::present).orElse(List.of());
-    }
-
-    /// Starts the backup schedule, and returns a service whose only part is an archive of all nodes.
-    public BackupDesk ofCluster(
-            Views views, Nodes nodes, Supplier<HomeLocations> locations, Optional<ClusterKey> key, InstantSource time)
-            throws IOException {
-        Optional<KeyPart> ofCluster =
-                key.isPresent() ? Optional.of(new KeyPart(key.get().files())) : Optional.empty();
-        ClusterBackup all = new ClusterBackup(views, nodes, locations, ofCluster, time);
-        calendar = settings.backup().map(wanted -> BackupCalendar.open(plan(wanted), all, time));
-        NodeBackup opened = new NodeBackup(NodeBackup.only(to -> all.write(to).missing()));
-        cluster = Optional.of(opened);
-        return opened;
+        
     }
 
     @Override
@@ -131,10 +97,4 @@ public final class NodeBackupSource implements NodeBackup.Source, AutoCloseable 
         return List.of();
     }
 
-    @Override
-    public void close() {
-        calendar.ifPresent(BackupCalendar::close);
-        cluster.ifPresent(NodeBackup::close);
-        own.close();
     }
-}

@@ -2,7 +2,6 @@ package org.carrel.feature.backup.service;
 
 import java.io.IOException;
 import java.time.Duration;
-import org.carrel.cluster.rpc.NodeCalls;
 import org.carrel.cluster.rpc.RemoteNode;
 import org.carrel.cluster.rpc.Words;
 
@@ -20,19 +19,19 @@ public final class RemoteBackup implements BackupDesk {
 
     @Override
     public Content content() throws IOException, InterruptedException {
-        return node.ask(NodeCalls.BACKUP_CONTENT, new Words.Nothing(), PATIENCE, BackupWords.Content::content);
+        return node.ask(BackupCalls.CONTENT, new Words.Nothing(), PATIENCE, BackupWords.Content::content);
     }
 
     @Override
     public String open(String part) throws IOException, InterruptedException {
-        return node.call(NodeCalls.BACKUP_OPEN, new BackupWords.Open(part), PATIENCE)
+        return node.call(BackupCalls.OPEN, new BackupWords.Open(part), PATIENCE)
                 .name();
     }
 
     @Override
     public Piece piece(String opened, long number) throws IOException, InterruptedException {
         return node.ask(
-                NodeCalls.BACKUP_PIECE,
+                BackupCalls.PIECE,
                 new BackupWords.AskPiece(opened, number),
                 PIECE_PATIENCE,
                 BackupWords.Piece::piece);

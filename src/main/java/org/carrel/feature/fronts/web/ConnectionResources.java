@@ -14,6 +14,7 @@ import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.feature.fronts.service.NodeConnections;
 import org.carrel.session.agent.Connections;
 import org.carrel.web.api.ApiWords;
 import org.carrel.web.rest.ApiCall;
@@ -79,7 +80,7 @@ public final class ConnectionResources {
     }
 
     private Nodes.Heard<Connections> look() throws InterruptedException {
-        return nodes.all(views.current(), PATIENCE, Node::connections);
+        return nodes.all(views.current(), PATIENCE, node -> node.api(NodeConnections.class).connections());
     }
 
     private Answer end(ApiCall apiCall) throws InterruptedException {
@@ -94,7 +95,7 @@ public final class ConnectionResources {
                                 404,
                                 "connection not found; see " + ApiWords.CONNECTIONS + " for the open connections"));
         try {
-            boolean found = nodes.at(new NodeName(parts.group(1))).endConnection(Long.parseLong(parts.group(2)));
+            boolean found = nodes.at(new NodeName(parts.group(1))).api(NodeConnections.class).endConnection(Long.parseLong(parts.group(2)));
             if (!found) throw apiCall.refuse(404, "the connection has already closed");
         } catch (IOException silent) {
             throw apiCall.refuse(503, "could not close the connection on its node: " + silent.getMessage());

@@ -15,6 +15,7 @@ import org.carrel.auth.identity.Accounts;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.cluster.legacy.LegacyCall;
 import org.carrel.cluster.legacy.LegacyState;
+import org.carrel.cluster.rpc.NodeCall;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.placement.HomeLocations.Entry;
@@ -27,6 +28,9 @@ import org.carrel.feature.homes.service.HomeRegistry;
 /// its locations, and asks a node for the whole list whenever that node announces another digest.
 public final class LegacyHomes implements LegacyState {
     public static final String PATH = "/v1/home/book";
+    public static final NodeCall<Request, Book> CALL =
+            NodeCall.legacy(PATH, NodeCall.ANY, NodeCall.ANY, Request.class, Book.class);
+
     /// The call returns at once and has the whole list, so it is not repeated at the usual rate.
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 

@@ -26,7 +26,7 @@ public record ClusterReplicas(Views views, Nodes nodes) implements Replicas {
     private All all(Duration patience) throws InterruptedException {
         Map<Owner, List<Kept>> all = new HashMap<>();
         Map<Owner, ReplicaDesk.Returned> returned = new HashMap<>();
-        nodes.all(views.current(), patience, node -> node.replicas().kept())
+        nodes.all(views.current(), patience, node -> node.api(ReplicaDesk.class).kept())
                 .answers()
                 .forEach((node, kept) -> {
                     kept.replicas()
@@ -46,7 +46,7 @@ public record ClusterReplicas(Views views, Nodes nodes) implements Replicas {
                     + "; to create an empty home directory, run: carrel home move " + user + " NODE --without-files");
         Kept newest = some.getFirst();
         try {
-            return switch (nodes.at(newest.node()).replicas().restore(user)) {
+            return switch (nodes.at(newest.node()).api(ReplicaDesk.class).restore(user)) {
                 case Answer.Done<ReplicaDesk.Replica>(var replica) ->
                     new Answer.Done<>(new Kept(newest.node(), replica));
                 case Answer.Refused<ReplicaDesk.Replica>(var why) -> new Answer.Refused<>(why);

@@ -98,7 +98,7 @@ final class HomeRecovery {
             if (homes.inUse(views.current()).contains(user)) return Optional.empty();
             Answer<Replica> answer = holder.equals(homes.me())
                     ? own.promote(user)
-                    : nodes.at(holder).replicas().recover(user, me);
+                    : nodes.at(holder).api(ReplicaDesk.class).recover(user, me);
             if (answer instanceof Answer.Refused<Replica>(var why)) return Optional.of(failed(holder, why));
             log.warn("recovered a missing or outdated home directory from its replica user={} node={}", user, holder);
             newHomes.add(holder);

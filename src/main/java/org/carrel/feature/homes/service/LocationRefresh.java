@@ -25,7 +25,7 @@ final class LocationRefresh {
         Nodes.Heard<HomeLocations> heard = nodes.all(
                 new View(0, Map.of(), Map.of(), List.of(), asked),
                 TIMEOUT,
-                node -> node.homes().book());
+                node -> node.api(HomeDesk.class).book());
         heard.answers().values().forEach(registry::learn);
         return heard.silent();
     }

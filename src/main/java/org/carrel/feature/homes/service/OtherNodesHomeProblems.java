@@ -27,7 +27,7 @@ public record OtherNodesHomeProblems(HomeRegistry registry, Views views, Nodes n
         if (view.others().isEmpty()) return List.of();
         try {
             Map<NodeName, Kept> responses =
-                    nodes.all(view, TIMEOUT, node -> node.replicas().kept()).answers();
+                    nodes.all(view, TIMEOUT, node -> node.api(ReplicaDesk.class).kept()).answers();
             List<Trouble> all = new ArrayList<>(unreachableWithoutReplica(view, responses));
             responses.forEach((node, kept) -> {
                 if (!node.equals(registry.me())) all.addAll(kept.problems());

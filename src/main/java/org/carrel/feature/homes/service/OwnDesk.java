@@ -109,7 +109,7 @@ public final class OwnDesk implements HomeDesk, AutoCloseable {
         AtomicLong bytes = new AtomicLong();
         try {
             Optional<HomeDesk> old = withFiles && move.from().isPresent()
-                    ? Optional.of(nodes.at(move.from().get()).homes())
+                    ? Optional.of(nodes.at(move.from().get()).api(HomeDesk.class))
                     : Optional.empty();
             HomeLocations.Entry entry = homes.replaceDirectory(move.user(), copies, () -> {
                 if (old.isPresent()) copy(move, old.get(), bytes);

@@ -3,7 +3,6 @@ package org.carrel.feature.homes.service;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import org.carrel.cluster.rpc.NodeCalls;
 import org.carrel.cluster.rpc.RemoteNode;
 import org.carrel.cluster.rpc.Words;
 import org.carrel.domain.machine.NodeName;
@@ -25,13 +24,13 @@ public final class RemoteHomes implements HomeDesk {
 
     @Override
     public HomeLocations book() throws IOException, InterruptedException {
-        return node.ask(NodeCalls.HOME_LOCATIONS, new Words.Nothing(), PATIENCE, HomeWords.Book::book);
+        return node.ask(HomeCalls.LOCATIONS, new Words.Nothing(), PATIENCE, HomeWords.Book::book);
     }
 
     @Override
     public Answer<Move> fetch(Owner user, boolean files) throws IOException, InterruptedException {
         return node.ask(
-                NodeCalls.HOME_FETCH,
+                HomeCalls.FETCH,
                 new HomeWords.Fetch(user.value(), files),
                 PIECE_PATIENCE,
                 answer -> answer.present()
@@ -42,31 +41,31 @@ public final class RemoteHomes implements HomeDesk {
     @Override
     public Optional<Move> latest(Owner user) throws IOException, InterruptedException {
         return node.ask(
-                NodeCalls.HOME_LATEST, new HomeWords.OfUser(user.value()), PATIENCE, HomeWords.MaybeMove::present);
+                HomeCalls.LATEST, new HomeWords.OfUser(user.value()), PATIENCE, HomeWords.MaybeMove::present);
     }
 
     @Override
     public Answer<String> open(Owner user, NodeName to) throws IOException, InterruptedException {
         HomeWords.Opened opened =
-                node.call(NodeCalls.HOME_OPEN, new HomeWords.Open(user.value(), to.value()), PATIENCE);
+                node.call(HomeCalls.OPEN, new HomeWords.Open(user.value(), to.value()), PATIENCE);
         String parcel = opened.parcel();
         return parcel == null ? new Answer.Refused<>(why(opened.refused())) : new Answer.Done<>(parcel);
     }
 
     @Override
     public Piece piece(String parcel, long number) throws IOException, InterruptedException {
-        HomeWords.Piece piece = node.call(NodeCalls.HOME_PIECE, new HomeWords.AskPiece(parcel, number), PIECE_PATIENCE);
+        HomeWords.Piece piece = node.call(HomeCalls.PIECE, new HomeWords.AskPiece(parcel, number), PIECE_PATIENCE);
         return new Piece(piece.bytes(), Optional.ofNullable(piece.sum()));
     }
 
     @Override
     public void cancel(String parcel) throws IOException, InterruptedException {
-        node.call(NodeCalls.HOME_CANCEL, new HomeWords.Cancel(parcel), PATIENCE);
+        node.call(HomeCalls.CANCEL, new HomeWords.Cancel(parcel), PATIENCE);
     }
 
     @Override
     public void arrived(Owner user, HomeLocations.Entry home) throws IOException, InterruptedException {
-        node.call(NodeCalls.HOME_ARRIVED, HomeWords.Line.of(user, home), PATIENCE);
+        node.call(HomeCalls.ARRIVED, HomeWords.Line.of(user, home), PATIENCE);
     }
 
     private static String why(@Nullable String refused) {

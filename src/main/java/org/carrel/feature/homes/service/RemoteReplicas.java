@@ -2,7 +2,6 @@ package org.carrel.feature.homes.service;
 
 import java.io.IOException;
 import java.time.Duration;
-import org.carrel.cluster.rpc.NodeCalls;
 import org.carrel.cluster.rpc.RemoteNode;
 import org.carrel.cluster.rpc.Words;
 import org.carrel.domain.machine.NodeId;
@@ -17,14 +16,14 @@ public record RemoteReplicas(RemoteNode node) implements ReplicaDesk {
     /// Who asks all machines says how long it waits for them.
     @Override
     public Kept kept() throws IOException, InterruptedException {
-        return node.ask(NodeCalls.REPLICAS, new Words.Nothing(), DISK_PATIENCE, ReplicaWords.Kept::kept);
+        return node.ask(ReplicaCalls.REPLICAS, new Words.Nothing(), DISK_PATIENCE, ReplicaWords.Kept::kept);
     }
 
     /// Who asks is known by this node's certificate.
     @Override
     public Answer<String> receive(Offer offer, NodeId from) throws IOException, InterruptedException {
         ReplicaWords.Receiving receiving =
-                node.call(NodeCalls.REPLICA_RECEIVE, ReplicaWords.Receive.of(offer), DISK_PATIENCE);
+                node.call(ReplicaCalls.RECEIVE, ReplicaWords.Receive.of(offer), DISK_PATIENCE);
         String transfer = receiving.transfer();
         return transfer == null
                 ? new Answer.Refused<>(String.valueOf(receiving.refused()))
@@ -33,19 +32,19 @@ public record RemoteReplicas(RemoteNode node) implements ReplicaDesk {
 
     @Override
     public void write(String transfer, byte[] bytes) throws IOException, InterruptedException {
-        node.call(NodeCalls.REPLICA_WRITE, new ReplicaWords.Write(transfer, bytes), DISK_PATIENCE);
+        node.call(ReplicaCalls.WRITE, new ReplicaWords.Write(transfer, bytes), DISK_PATIENCE);
     }
 
     @Override
     public Piece read(String transfer) throws IOException, InterruptedException {
-        return node.call(NodeCalls.REPLICA_READ, new ReplicaWords.Read(transfer), DISK_PATIENCE)
+        return node.call(ReplicaCalls.READ, new ReplicaWords.Read(transfer), DISK_PATIENCE)
                 .piece();
     }
 
     @Override
     public Answer<Replica> restore(Owner user) throws IOException, InterruptedException {
         return node.ask(
-                NodeCalls.REPLICA_RESTORE,
+                ReplicaCalls.RESTORE,
                 new HomeWords.OfUser(user.value()),
                 DISK_PATIENCE,
                 ReplicaWords.Restored::answer);
@@ -54,7 +53,7 @@ public record RemoteReplicas(RemoteNode node) implements ReplicaDesk {
     @Override
     public Answer<Replica> recover(Owner user, NodeId from) throws IOException, InterruptedException {
         return node.ask(
-                NodeCalls.REPLICA_RECOVER,
+                ReplicaCalls.RECOVER,
                 new HomeWords.OfUser(user.value()),
                 DISK_PATIENCE,
                 ReplicaWords.Restored::answer);

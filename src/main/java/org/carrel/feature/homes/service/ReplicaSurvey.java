@@ -38,7 +38,7 @@ final class ReplicaSurvey {
 
     void refresh(View view, Instant now) throws InterruptedException {
         Map<NodeName, Kept> answers = new HashMap<>(
-                nodes.all(view, TIMEOUT, node -> node.replicas().kept()).answers());
+                nodes.all(view, TIMEOUT, node -> node.api(ReplicaDesk.class).kept()).answers());
         answers.remove(me);
         answers.forEach((node, kept) -> {
             Map<Owner, Replica> replicas = new HashMap<>();

@@ -160,7 +160,7 @@ final class ReplicaUpdates implements AutoCloseable {
             if (advanced.isEmpty()) return;
             lastAttempt.put(user, time.instant());
             changed.remove(user);
-            sender.send(advanced.get(), nodes.at(to).replicas());
+            sender.send(advanced.get(), nodes.at(to).api(ReplicaDesk.class));
             failures.remove(user);
         } catch (IOException | RuntimeException failed) {
             changed.add(user);

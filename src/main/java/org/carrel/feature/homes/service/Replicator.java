@@ -202,7 +202,7 @@ public final class Replicator implements Troubles, AutoCloseable {
     /// Sends the files of a held copy to the home of its owner, and returns when they are stored there.
     void sendBack(StoredCopy held, Owner owner, NodeName home) throws IOException, InterruptedException {
         AccountId account = homes.registry().owners().current(owner).orElseThrow();
-        sender.sendBack(held, owner, account, nodes.at(home).replicas());
+        sender.sendBack(held, owner, account, nodes.at(home).api(ReplicaDesk.class));
     }
 
     TransferQueue queue() {

@@ -201,7 +201,7 @@ public final class HomeResources {
                 .or(() -> home.map(HomeLocations.Entry::node))
                 .filter(node -> !isSilent(node));
         try {
-            if (to.isPresent()) move = nodes.at(to.get()).homes().latest(user);
+            if (to.isPresent()) move = nodes.at(to.get()).api(HomeDesk.class).latest(user);
         } catch (IOException silent) {
             // how far it is can't be told now; where the home is, can
         }
@@ -235,7 +235,7 @@ public final class HomeResources {
         boolean files = wanted.files() == null || wanted.files();
         HomeDesk.Answer<Move> answer;
         try {
-            answer = nodes.at(to).homes().fetch(user, files);
+            answer = nodes.at(to).api(HomeDesk.class).fetch(user, files);
         } catch (IOException silent) {
             throw apiCall.refuse(
                     503, to + " is not responding; try again when the node is back up (" + silent.getMessage() + ")");

@@ -95,7 +95,7 @@ public final class PoolsOfAll implements Pools {
         for (Manager manager : all)
             if (manager.pools().contains(pool))
                 try {
-                    return call.at(nodes.at(manager.node()).pools());
+                    return call.at(nodes.at(manager.node()).api(Pools.class));
                 } catch (IOException next) {
                     silent = silent.or(() -> Optional.of(next));
                 }
@@ -119,7 +119,7 @@ public final class PoolsOfAll implements Pools {
             try {
                 if (manager.isSilent()) throw new IOException("unreachable");
                 // who has just begun knows less than another manager of the same pool
-                for (Pool pool : nodes.at(manager.node()).pools().all().pools())
+                for (Pool pool : nodes.at(manager.node()).api(Pools.class).all().pools())
                     found.merge(pool.rules().name(), pool, (before, next) -> before.isListed() ? before : next);
             } catch (IOException unheard) {
                 silent.add(manager);
@@ -164,7 +164,7 @@ public final class PoolsOfAll implements Pools {
         for (Manager manager : managers())
             if (manager.pools().contains(pool))
                 try {
-                    nodes.at(manager.node()).pools().used(pool, user);
+                    nodes.at(manager.node()).api(Pools.class).used(pool, user);
                     return;
                 } catch (IOException silent) {
                     // said by whoever asks for something

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.cluster.rpc.NodeCalls;
 import org.carrel.cluster.rpc.RemoteNode;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.service.PoolWords.Ask;
@@ -26,7 +25,7 @@ public final class RemotePools implements Pools {
     }
 
     private Told ask(Ask ask) throws IOException, InterruptedException {
-        return PoolWords.read(node.call(NodeCalls.POOLS, ask, ask.what() == What.ALL ? LOOK : PATIENCE));
+        return PoolWords.read(node.call(PoolCalls.POOLS, ask, ask.what() == What.ALL ? LOOK : PATIENCE));
     }
 
     private <T> T some(@Nullable T told) throws IOException {

@@ -13,6 +13,7 @@ import org.carrel.base.json.Json;
 import org.carrel.cluster.legacy.LegacyCall;
 import org.carrel.cluster.legacy.LegacyState;
 import org.carrel.cluster.legacy.RetiredFiles;
+import org.carrel.cluster.rpc.NodeCall;
 import org.carrel.cluster.store.Batch;
 import org.carrel.cluster.store.Cursor;
 import org.carrel.cluster.store.ReplicatedMap;
@@ -28,6 +29,12 @@ import org.slf4j.LoggerFactory;
 public final class LegacyApps implements LegacyState {
     public static final String CHANGES = "/v1/published/changes";
     public static final String LEARN = "/v1/published/learn";
+    public static final NodeCall<LegacyApp, Received> LEARN_CALL =
+            NodeCall.legacy(LEARN, NodeCall.GATEWAYS, NodeCall.ANY, LegacyApp.class, Received.class);
+
+    public static final NodeCall<AskChanges, Changes> CHANGES_CALL =
+            NodeCall.legacy(CHANGES, NodeCall.ANY, NodeCall.GATEWAYS, AskChanges.class, Changes.class);
+
 
     private static final Path DIRECTORY = Path.of("publishing", "apps");
     private static final int MAX_APPS_PER_RESPONSE = 20;

@@ -44,7 +44,7 @@ public final class OtherDesks {
     PublishDesk at(NodeName name) throws IOException, InterruptedException {
         long until = System.nanoTime() + HINT_PATIENCE.toNanos();
         while (isNew(name) && System.nanoTime() - until < 0) Thread.sleep(LOOK_EVERY);
-        return nodes.at(name).publishing();
+        return nodes.at(name).api(PublishDesk.class);
     }
 
     /// For a moment after either has joined, a member hasn't said where its door is.

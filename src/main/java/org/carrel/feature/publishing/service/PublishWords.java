@@ -44,30 +44,4 @@ public final class PublishWords {
 
     public record Held(boolean whole) {}
 
-    public static Objection build(NodeServer here, Peer peer, Build asked) throws IOException, InterruptedException {
-        return new Objection(here.publishing().build(asked.app(), asked.deployment()));
-    }
-
-    public static Objection legacyBuild(NodeServer here, Peer peer, LegacyApp.Build asked)
-            throws IOException, InterruptedException {
-        return build(
-                here, peer, new Build(asked.app().view(), asked.deployment().current()));
-    }
-
-    public static MaybeStatus status(NodeServer here, Peer peer, AskStatus asked) throws IOException, InterruptedException {
-        Duration wait = bounded(asked.waitMillis(), PublishDesk.WAIT_MOST);
-        return new MaybeStatus(here.publishing().status(asked.deployment(), Math.max(0, asked.first()), wait));
-    }
-
-    public static MaybePiece piece(NodeServer here, Peer peer, AskArchive asked) throws IOException, InterruptedException {
-        return new MaybePiece(here.publishing().piece(asked.archive(), asked.offset()));
-    }
-
-    public static Held hold(NodeServer here, Peer peer, Release asked) throws IOException, InterruptedException {
-        return new Held(here.publishing().hold(asked));
-    }
-
-    private static Duration bounded(long millis, Duration most) {
-        return Duration.ofMillis(Math.clamp(millis, 0, most.toMillis()));
-    }
 }

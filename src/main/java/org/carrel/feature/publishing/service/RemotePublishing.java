@@ -3,7 +3,6 @@ package org.carrel.feature.publishing.service;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import org.carrel.cluster.rpc.NodeCalls;
 import org.carrel.cluster.rpc.RemoteNode;
 import org.carrel.cluster.transport.ErrorResponse;
 import org.carrel.feature.publishing.legacy.LegacyApp;
@@ -22,11 +21,11 @@ public record RemotePublishing(RemoteNode node) implements PublishDesk {
     @Override
     public Optional<String> build(PublishedApp app, Deployment deployment) throws IOException, InterruptedException {
         try {
-            return node.call(NodeCalls.PUBLISHED_START_BUILD, new PublishWords.Build(app, deployment), PATIENCE)
+            return node.call(PublishingCalls.START_BUILD, new PublishWords.Build(app, deployment), PATIENCE)
                     .why();
         } catch (ErrorResponse error) {
             if (!error.isUnknownCall()) throw error;
-            return node.call(NodeCalls.PUBLISHED_BUILD, LegacyApp.Build.of(app, deployment), PATIENCE)
+            return node.call(PublishingCalls.BUILD, LegacyApp.Build.of(app, deployment), PATIENCE)
                     .why();
         }
     }
@@ -35,7 +34,7 @@ public record RemotePublishing(RemoteNode node) implements PublishDesk {
     public Optional<BuildStatus> status(String deployment, int first, Duration wait)
             throws IOException, InterruptedException {
         return node.call(
-                        NodeCalls.PUBLISHED_STATUS,
+                        PublishingCalls.STATUS,
                         new PublishWords.AskStatus(deployment, first, wait.toMillis()),
                         wait.plus(PATIENCE))
                 .status();
@@ -43,13 +42,13 @@ public record RemotePublishing(RemoteNode node) implements PublishDesk {
 
     @Override
     public Optional<byte[]> piece(Digest archive, long offset) throws IOException, InterruptedException {
-        return node.call(NodeCalls.PUBLISHED_PIECE, new PublishWords.AskArchive(archive, offset), PIECE_PATIENCE)
+        return node.call(PublishingCalls.PIECE, new PublishWords.AskArchive(archive, offset), PIECE_PATIENCE)
                 .bytes();
     }
 
     @Override
     public boolean hold(Release release) throws IOException, InterruptedException {
-        return node.call(NodeCalls.PUBLISHED_HOLD, release, WAIT_MOST.plus(PATIENCE))
+        return node.call(PublishingCalls.HOLD, release, WAIT_MOST.plus(PATIENCE))
                 .whole();
     }
 }

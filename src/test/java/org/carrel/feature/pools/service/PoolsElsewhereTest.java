@@ -41,7 +41,7 @@ class PoolsElsewhereTest {
                             return own;
                         }
                     })
-                    .pools();
+                    .api(Pools.class);
 
             Wanted given = far.want("lab", ADA);
             assertThat(given).isInstanceOf(Wanted.Given.class).isEqualTo(own.want("lab", ADA));

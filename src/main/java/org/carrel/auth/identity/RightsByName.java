@@ -1,0 +1,8 @@
+package org.carrel.auth.identity;
+
+import org.carrel.domain.user.UserId;
+
+/// Reports rights that a feature grants to a user name instead of an account. Whoever registers such a name gets the
+/// rights.
+@FunctionalInterface
+public interface RightsByName { boolean existFor(UserId name); }

@@ -1,0 +1,31 @@
+package org.carrel.feature.courses;
+
+import java.io.IOException;
+import org.carrel.cluster.rpc.NodeProtocol;
+import org.carrel.cluster.store.ReplicatedMap;
+import org.carrel.config.catalog.AppCatalog;
+import org.carrel.feature.courses.model.CourseRecord;
+import org.carrel.feature.usage.api.UsageReports;
+import org.carrel.server.Feature;
+import org.carrel.server.NodeContext;
+import org.carrel.server.WebServices;
+
+/// Schedules classes: forecasts whether a course fits on the nodes, starts warm sessions for it, and reports attendance.
+public final class CoursesFeature implements Feature {
+@Override public void addCalls(NodeProtocol protocol) { protocol.add(LegacyCourses.CALL); }
+
+@Override public Startup open(NodeContext node) throws IOException {
+ReplicatedMap<CourseRecord> records = node.store.map(CourseStore.TYPE);
+node.legacy.add(new LegacyCourses(node.store, records));
+CourseStore store = new CourseStore(records);
+AppCatalog apps = node.apps.catalog();
+node.apps.extendCatalog(new CourseCatalog(apps, store, node.apps.kinds::warms, node.time));
+return running -> {
+Courses courses = new Courses(store, apps, node.apps.kinds::warms, node.users::all, running.placements()::knownNodes, running.sessions().homes::of, running.placements()::inLine, running.cluster()::isGateway, node.time);
+WebServices web = running.web();
+CourseMapper mapper = new CourseMapper(courses, running.cluster().views, node.extensions.require(UsageReports.class), web.sessionMapper);
+web.addRoutes(new CourseResources(courses, web.history, mapper, node.audit).routes());
+};
+}
+
+}

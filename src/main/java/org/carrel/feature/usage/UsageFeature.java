@@ -1,0 +1,50 @@
+package org.carrel.feature.usage;
+
+import java.io.IOException;
+import java.time.ZoneId;
+import java.util.Optional;
+import org.carrel.base.Troubles;
+import org.carrel.cluster.rpc.NodeProtocol;
+import org.carrel.cluster.trust.NodeIdentity;
+import org.carrel.domain.machine.NodeId;
+import org.carrel.domain.quota.Prices;
+import org.carrel.feature.usage.api.LedgerSnapshots;
+import org.carrel.feature.usage.api.MachineRuns;
+import org.carrel.feature.usage.api.UsageReports;
+import org.carrel.server.Extensions;
+import org.carrel.server.Feature;
+import org.carrel.server.NodeContext;
+import org.carrel.server.RunningNode;
+import org.carrel.server.SessionServices;
+import org.carrel.session.UsedTime;
+
+/// Records who used which app and for how long, and reports that usage.
+public final class UsageFeature implements Feature {
+@Override public void addCalls(NodeProtocol protocol) { UsageCalls.addTo(protocol); }
+
+@Override public Startup open(NodeContext node) throws IOException {
+if (node.identity.isPresent()) UsageLedger.moveCopyAside(node.settings, node.identity.get());
+Extensions extensions = node.extensions;
+extensions.provide(Prices.class, node.settings.ledger().prices());
+return new Startup() {
+@Override public void attach(SessionServices sessions) throws IOException {
+UsageLedger ledger = node.closer.add(new UsageLedger(node.settings, sessions.agent, node.users.directory, sessions.metrics, sessions.openedAt, node.time));
+extensions.provide(UsageLedger.class, ledger);
+extensions.provide(NodeLedger.class, ledger.own());
+extensions.provide(LedgerSnapshots.class, ledger::copy);
+extensions.provide(Troubles.class, ledger.troubles());
+}
+
+@Override public void start(RunningNode running) {
+UsageLedger ledger = extensions.require(UsageLedger.class);
+AllLedgers all = new AllLedgers(running.cluster().views, running.cluster().nodes);
+UsageReports reports = ledger.reports(all);
+extensions.provide(UsageReports.class, reports);
+extensions.provide(UsedTime.class, ledger.usedTime(all));
+extensions.provide(MachineRuns.class, ledger.machineRuns(all));
+running.web().addRoutes(new UsageResources(new UsageDesk(reports, node.time, ZoneId.systemDefault())).routes());
+}
+};
+}
+
+}

@@ -1,0 +1,13 @@
+package org.carrel.support;
+
+import org.carrel.cluster.rpc.NodeProtocol;
+import org.carrel.main.Features;
+
+/// The calls between nodes of a Carrel that has all features.
+public final class FullProtocol {
+public static final NodeProtocol PROTOCOL = new NodeProtocol();
+
+static { Features.ALL.forEach(feature -> feature.addCalls(PROTOCOL)); }
+
+private FullProtocol() {}
+}
